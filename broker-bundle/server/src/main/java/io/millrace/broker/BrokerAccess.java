@@ -1,11 +1,11 @@
 package io.millrace.broker;
 
 import io.millrace.api.broker.Access;
+import io.millrace.broker.access.AclCodec;
 import io.millrace.broker.access.Audit;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.access.Revocation;
-import io.millrace.broker.access.AclCodec;
 import io.millrace.broker.login.UserChanges;
 import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -46,13 +46,16 @@ record BrokerAccess(Security security, ClusterMetadata metadata) implements Acce
         if (security.users().verifyPassword(user, password.toCharArray())) {
             return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString());
         }
-        Audit.log(user, host, false, "log in at REST", security.users().exists(user) ? "wrong password" : "unknown user");
+        Audit.log(
+                user, host, false, "log in at REST", security.users().exists(user) ? "wrong password" : "unknown user");
         return Optional.empty();
     }
 
     @Override
     public Optional<String> logInByToken(String token, String host) {
-        Optional<String> principal = security.oauthTokens().flatMap(tokens -> tokens.principal(token)).map(KafkaPrincipal::toString);
+        Optional<String> principal = security.oauthTokens()
+                .flatMap(tokens -> tokens.principal(token))
+                .map(KafkaPrincipal::toString);
         if (principal.isEmpty()) {
             Audit.log("a client", host, false, "log in at REST", "invalid token");
         }
@@ -65,9 +68,16 @@ record BrokerAccess(Security security, ClusterMetadata metadata) implements Acce
             return allowsAnonymous(host, action, request);
         }
         int colon = principal.indexOf(':');
-        Caller caller = new Caller(new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1)), host, security.authorizer().orElse(null));
+        Caller caller = new Caller(
+                new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1)),
+                host,
+                security.authorizer().orElse(null));
         try {
-            caller.check(AclOperation.valueOf(action.operation()), ResourceType.valueOf(action.type()), action.resource(), request);
+            caller.check(
+                    AclOperation.valueOf(action.operation()),
+                    ResourceType.valueOf(action.type()),
+                    action.resource(),
+                    request);
             return true;
         } catch (ApiException _) {
             return false;
@@ -87,7 +97,9 @@ record BrokerAccess(Security security, ClusterMetadata metadata) implements Acce
 
     @Override
     public boolean dependsOnHost(String principal) {
-        return security.authorizer().filter(acls -> acls.acls().dependsOnHost(principal)).isPresent();
+        return security.authorizer()
+                .filter(acls -> acls.acls().dependsOnHost(principal))
+                .isPresent();
     }
 
     @Override
@@ -123,26 +135,50 @@ record BrokerAccess(Security security, ClusterMetadata metadata) implements Acce
     @Override
     public void allow(String user, List<Wish> actions) {
         if (security.authorizer().isEmpty()) {
-            throw new IllegalArgumentException("ACLs are disabled because clients do not authenticate; omit the permissions, or see 'millrace secure'");
+            throw new IllegalArgumentException(
+                    "ACLs are disabled because clients do not authenticate; omit the permissions, or see 'millrace"
+                            + " secure'");
         }
         checkName(user);
         if (user.equals("*") || user.equals(KafkaPrincipal.ANONYMOUS.getName())) {
-            throw new IllegalArgumentException("ACLs for User:" + user + " would apply to other clients too; choose another name");
+            throw new IllegalArgumentException(
+                    "ACLs for User:" + user + " would apply to other clients too; choose another name");
         }
         String principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString();
-        List<ValueSet> acls = actions.stream().distinct().map(action -> {
-            boolean isPrefix = action.resource().length() > 1 && action.resource().endsWith("*");
-            String name = isPrefix ? action.resource().substring(0, action.resource().length() - 1) : action.resource();
-            if (name.isBlank()) {
-                throw new IllegalArgumentException("the topic name is empty; use * for all topics");
-            }
-            if (action.type().equals(ResourceType.TOPIC.name()) && !TOPICS.matcher(action.resource()).matches()) {
-                throw new IllegalArgumentException("invalid topic name '" + action.resource() + "': a name has up to 249"
-                        + " letters, digits, '.', '_' and '-', and a final * makes it a prefix; list several topics one by one");
-            }
-            return new ValueSet(Authorizer.KIND, AclCodec.encode(new AclBinding(new ResourcePattern(ResourceType.valueOf(action.type()), name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL),
-                    new AccessControlEntry(principal, "*", AclOperation.valueOf(action.operation()), AclPermissionType.ALLOW))), new byte[0]);
-        }).toList();
+        List<ValueSet> acls = actions.stream()
+                .distinct()
+                .map(action -> {
+                    boolean isPrefix =
+                            action.resource().length() > 1 && action.resource().endsWith("*");
+                    String name = isPrefix
+                            ? action.resource().substring(0, action.resource().length() - 1)
+                            : action.resource();
+                    if (name.isBlank()) {
+                        throw new IllegalArgumentException("the topic name is empty; use * for all topics");
+                    }
+                    if (action.type().equals(ResourceType.TOPIC.name())
+                            && !TOPICS.matcher(action.resource()).matches()) {
+                        throw new IllegalArgumentException(
+                                "invalid topic name '" + action.resource() + "': a name has up to 249 letters, digits,"
+                                        + " '.', '_' and '-', and a final * makes"
+                                        + " it a prefix; list several topics one by"
+                                        + " one");
+                    }
+                    return new ValueSet(
+                            Authorizer.KIND,
+                            AclCodec.encode(new AclBinding(
+                                    new ResourcePattern(
+                                            ResourceType.valueOf(action.type()),
+                                            name,
+                                            isPrefix ? PatternType.PREFIXED : PatternType.LITERAL),
+                                    new AccessControlEntry(
+                                            principal,
+                                            "*",
+                                            AclOperation.valueOf(action.operation()),
+                                            AclPermissionType.ALLOW))),
+                            new byte[0]);
+                })
+                .toList();
         metadata.decide(_ -> acls);
     }
 

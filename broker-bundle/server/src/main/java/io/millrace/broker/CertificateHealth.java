@@ -16,19 +16,31 @@ record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource
 
     @Override
     public List<Finding> findings() {
-        Stream<Finding> rejected = listeners.entrySet().stream().flatMap(listener -> listener.getValue().rejection().stream()
-                .map(reason -> new Finding("certificate files", listener.getKey().name(), State.DEGRADED,
-                        reason + "; the previous certificate stays in use until the next start")));
+        Stream<Finding> rejected = listeners.entrySet().stream()
+                .flatMap(listener -> listener.getValue().rejection().stream()
+                        .map(reason -> new Finding(
+                                "certificate files",
+                                listener.getKey().name(),
+                                State.DEGRADED,
+                                reason + "; the previous certificate stays in use until the next start")));
         return Stream.concat(expiring().stream(), rejected).toList();
     }
 
     private List<Finding> expiring() {
         Instant now = clock.instant();
-        return listeners.entrySet().stream().filter(listener -> listener.getValue().expires().isBefore(now.plus(WARNING_PERIOD))).map(listener -> {
-            Instant expires = listener.getValue().expires();
-            boolean isExpired = expires.isBefore(now);
-            return new Finding("certificate", listener.getKey().name(), isExpired ? State.FAILED : State.DEGRADED, (isExpired ? "expired at " : "expires at ") + expires
-                    + ", and clients reject an expired certificate; replace it, with 'millrace secure --renew' if that command created it");
-        }).toList();
+        return listeners.entrySet().stream()
+                .filter(listener -> listener.getValue().expires().isBefore(now.plus(WARNING_PERIOD)))
+                .map(listener -> {
+                    Instant expires = listener.getValue().expires();
+                    boolean isExpired = expires.isBefore(now);
+                    return new Finding(
+                            "certificate",
+                            listener.getKey().name(),
+                            isExpired ? State.FAILED : State.DEGRADED,
+                            (isExpired ? "expired at " : "expires at ") + expires
+                                    + ", and clients reject an expired certificate; replace it, with 'millrace secure"
+                                    + " --renew' if that command created it");
+                })
+                .toList();
     }
 }

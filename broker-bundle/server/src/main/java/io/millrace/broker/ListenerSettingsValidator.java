@@ -17,36 +17,53 @@ final class ListenerSettingsValidator {
     private static final String PREFIX = "listener.name.";
     private static final Set<String> NON_SSL_OVERRIDES = Set.of("sasl.enabled.mechanisms", "connections.max.reauth.ms");
 
-    private ListenerSettingsValidator() {
-    }
+    private ListenerSettingsValidator() {}
 
     /** @throws IllegalStateException if a setting has no effect; the message names it and the fix */
     static void check(BrokerConfig config, List<ClientListener> listeners) {
-        Set<String> controllerListeners = Set.of(config.get("controller.listener.names").toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
+        Set<String> controllerListeners = Set.of(
+                config.get("controller.listener.names").toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
         if (listeners.stream().noneMatch(listener -> listener.name().equals(ClientListener.DEFAULT_NAME))) {
-            config.set().stream().filter(key -> key.startsWith(PREFIX) && BrokerKeys.exists(key) && !config.get(key).isBlank()).forEach(key ->
-                    LOG.warn("{} has no effect: there is no listener named {}; set {} instead", key, ClientListener.DEFAULT_NAME, key.substring(key.indexOf("max."))));
+            config.set().stream()
+                    .filter(key -> key.startsWith(PREFIX)
+                            && BrokerKeys.exists(key)
+                            && !config.get(key).isBlank())
+                    .forEach(key -> LOG.warn(
+                            "{} has no effect: there is no listener named {}; set {} instead",
+                            key,
+                            ClientListener.DEFAULT_NAME,
+                            key.substring(key.indexOf("max."))));
         }
         for (String key : config.values().keySet()) {
-            if (!key.startsWith(PREFIX) || BrokerKeys.exists(key) || controllerListeners.stream().anyMatch(name -> key.startsWith(PREFIX + name + "."))) {
+            if (!key.startsWith(PREFIX)
+                    || BrokerKeys.exists(key)
+                    || controllerListeners.stream().anyMatch(name -> key.startsWith(PREFIX + name + "."))) {
                 continue;
             }
             String rest = key.substring(PREFIX.length());
-            Optional<String> setting = listeners.stream().map(listener -> listener.name().toLowerCase(Locale.ROOT) + ".").filter(rest::startsWith)
-                    .map(name -> rest.substring(name.length())).findFirst();
+            Optional<String> setting = listeners.stream()
+                    .map(listener -> listener.name().toLowerCase(Locale.ROOT) + ".")
+                    .filter(rest::startsWith)
+                    .map(name -> rest.substring(name.length()))
+                    .findFirst();
             if (setting.isEmpty()) {
-                throw new IllegalStateException(key + ": no listener has that name; the listeners are " + listeners.stream()
-                        .map(listener -> listener.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(", ")));
+                throw new IllegalStateException(key + ": no listener has that name; the listeners are "
+                        + listeners.stream()
+                                .map(listener -> listener.name().toLowerCase(Locale.ROOT))
+                                .collect(Collectors.joining(", ")));
             }
-            if (!NON_SSL_OVERRIDES.contains(setting.get()) && !(setting.get().startsWith("ssl.") && BrokerKeys.exists(setting.get()))) {
-                throw new IllegalStateException(key + " has no effect: " + reason(setting.get().endsWith("sasl.jaas.config") ? "sasl.jaas.config" : setting.get()));
+            if (!NON_SSL_OVERRIDES.contains(setting.get())
+                    && !(setting.get().startsWith("ssl.") && BrokerKeys.exists(setting.get()))) {
+                throw new IllegalStateException(key + " has no effect: "
+                        + reason(setting.get().endsWith("sasl.jaas.config") ? "sasl.jaas.config" : setting.get()));
             }
         }
     }
 
     private static String reason(String key) {
         try {
-            return "only ssl.* settings, " + String.join(" and ", NON_SSL_OVERRIDES) + " can be set per listener; set " + BrokerKeys.get(key).name() + " for all listeners";
+            return "only ssl.* settings, " + String.join(" and ", NON_SSL_OVERRIDES) + " can be set per listener; set "
+                    + BrokerKeys.get(key).name() + " for all listeners";
         } catch (InvalidConfigurationException e) {
             return e.getMessage();
         }

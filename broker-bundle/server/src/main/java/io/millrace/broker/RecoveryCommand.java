@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * @param force false for a dry run, which changes nothing
  * @param out receives the lines of the report
  */
-public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer<String> out) implements Callable<Integer> {
+public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer<String> out)
+        implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
@@ -44,19 +45,20 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
         describe(recovery);
         List<Member> running = recovery.running();
         if (!running.isEmpty()) {
-            throw new IOException("something still listens at the address of " + names(running) + "; a recovery needs all"
-                    + " other nodes stopped. If the cluster was recovered there already, use --rejoin here");
+            throw new IOException(
+                    "something still listens at the address of " + names(running) + "; a recovery needs all"
+                            + " other nodes stopped. If the cluster was recovered there already, use --rejoin here");
         }
         if (force) {
             Path backup = recovery.force(System.currentTimeMillis());
             out.accept("");
             out.accept("""
-                    Recovered: this node is the only voter now. Its former metadata is in %s. Next:
-                      1. Start this node.
-                      2. On every other survivor, run 'millrace cluster recover --rejoin --force' and start it with --join.
-                      3. Start new nodes with --join, and unregister the lost ones with 'kafka-cluster unregister --id N'.
-                      4. For partitions that are still offline, accept the loss with 'millrace cluster elect --unclean'."""
-                    .formatted(backup));
+                Recovered: this node is the only voter now. Its former metadata is in %s. Next:
+                  1. Start this node.
+                  2. On every other survivor, run 'millrace cluster recover --rejoin --force' and start it with --join.
+                  3. Start new nodes with --join, and unregister the lost ones with 'kafka-cluster unregister --id N'.
+                  4. For partitions that are still offline, accept the loss with 'millrace cluster elect --unclean'.\
+                """.formatted(backup));
         }
     }
 
@@ -69,16 +71,21 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
         out.accept("To be fenced: " + (recovery.others().isEmpty() ? "no other node" : names(recovery.others())));
         out.accept("");
         out.accept("""
-                What may be lost:
-                  - Changes of topics, settings, users and ACLs that this node had not received.
-                  - Records that the other nodes acknowledged after they had lost contact with this one.""");
+            What may be lost:
+              - Changes of topics, settings, users and ACLs that this node had not received.
+              - Records that the other nodes acknowledged after they had lost contact with this one.\
+            """);
         RecoveryPlan plan = recovery.plan();
         out.accept("");
-        out.accept("This node was in sync for " + (plan.partitions() - plan.offline().size()) + " of " + plan.partitions()
-                + " partitions." + (plan.offline().isEmpty() ? "" : " These stay offline until a node that has all their records rejoins:"));
+        out.accept("This node was in sync for "
+                + (plan.partitions() - plan.offline().size()) + " of " + plan.partitions() + " partitions."
+                + (plan.offline().isEmpty()
+                        ? ""
+                        : " These stay offline until a node that has all their records rejoins:"));
         for (RecoveryPlan.Offline partition : plan.offline()) {
             out.accept("  " + partition.partition() + ": complete on nodes " + partition.complete() + "; "
-                    + (partition.hasReplica() ? "this node's replica may lack records, and leads only after an unclean election"
+                    + (partition.hasReplica()
+                            ? "this node's replica may lack records, and leads only after an unclean election"
                             : "this node has no replica"));
         }
     }
@@ -91,14 +98,17 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
 
     private void rejoin(DataFolder directory) throws IOException {
         if (!Rejoin.isPossible(directory.quorum())) {
-            throw new IOException("this node was never part of a multi-node cluster; to join one, start it with an empty data directory and --join");
+            throw new IOException(
+                    "this node was never part of a multi-node cluster; to join one, start it with an empty data"
+                            + " directory and --join");
         }
         out.accept("""
-                The node discards its copy of the cluster's metadata, keeps its partitions, and joins again under its own id.
+            The node discards its copy of the cluster's metadata, keeps its partitions, and joins again under its own id.
 
-                What may be lost:
-                  - Records that it has and the current leaders of their partitions lack: it truncates its logs to theirs.
-                  - Topics that the cluster does not know: their logs are set aside.""");
+            What may be lost:
+              - Records that it has and the current leaders of their partitions lack: it truncates its logs to theirs.
+              - Topics that the cluster does not know: their logs are set aside.\
+            """);
         if (force) {
             out.accept("");
             Rejoin.prepare(directory.quorum(), System.currentTimeMillis())

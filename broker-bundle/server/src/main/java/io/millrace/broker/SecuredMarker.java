@@ -19,10 +19,10 @@ final class SecuredMarker {
     private static final String FILE = "secured";
     /** Files that also show a secured node: one is left by an earlier release, one by {@code millrace secure}. */
     private static final String REST_SECRET = "run/rest.secret";
+
     private static final String FIRST_USERS = "first-users.properties";
 
-    private SecuredMarker() {
-    }
+    private SecuredMarker() {}
 
     /**
      * @param isSecured whether the node is about to start with authentication or ACLs
@@ -35,20 +35,28 @@ final class SecuredMarker {
             create(marker);
             return;
         }
-        if (Stream.of(marker, data.resolveSibling(REST_SECRET), data.resolveSibling(FIRST_USERS)).noneMatch(Files::exists)) {
+        if (Stream.of(marker, data.resolveSibling(REST_SECRET), data.resolveSibling(FIRST_USERS))
+                .noneMatch(Files::exists)) {
             return;
         }
         if (!config.getBoolean(OVERRIDE)) {
             throw new IllegalStateException("data directory " + data.getParent() + " was secured, but these settings"
-                    + " allow access without authentication; start with its previous settings (--etc DIR), secure it again"
-                    + " (--secure), or run it unsecured on purpose with --set " + OVERRIDE + "=true");
+                    + " allow access without"
+                    + " authentication; start with its"
+                    + " previous settings (--etc DIR),"
+                    + " secure it again (--secure), or"
+                    + " run it unsecured on purpose with"
+                    + " --set " + OVERRIDE + "=true");
         }
         try {
             Files.deleteIfExists(marker);
         } catch (IOException e) {
             throw new IllegalStateException("cannot delete " + marker + " (" + e + "); make its directory writable", e);
         }
-        LOG.warn("data directory {} was secured and now runs without authentication ({}=true)", data.getParent(), OVERRIDE);
+        LOG.warn(
+                "data directory {} was secured and now runs without authentication ({}=true)",
+                data.getParent(),
+                OVERRIDE);
     }
 
     private static void create(Path marker) {

@@ -5,9 +5,9 @@ import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.audit.AuditTopic;
 import io.millrace.broker.delegation.DelegationTokenLogins;
+import io.millrace.broker.login.OAuthTokens;
 import io.millrace.broker.login.PlatformLogins;
 import io.millrace.broker.login.RemotePrincipal;
-import io.millrace.broker.login.OAuthTokens;
 import io.millrace.broker.login.UserLogins;
 import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterImage;
@@ -53,7 +53,8 @@ final class Security {
     private static final String OAUTH_PREFIX = "sasl.oauthbearer.";
     private static final String SUPER_USERS = "super.users";
     private static final String MECHANISMS = "sasl.enabled.mechanisms";
-    private static final Set<String> AUTHORIZERS = Set.of("org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka.security.authorizer.AclAuthorizer");
+    private static final Set<String> AUTHORIZERS = Set.of(
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka.security.authorizer.AclAuthorizer");
 
     private final BrokerConfig config;
     private final Map<ClientListener, TlsServer> tls = new LinkedHashMap<>();
@@ -64,6 +65,7 @@ final class Security {
     private final PlatformLogins platformLogins;
     /** Null unless OAUTHBEARER is enabled. */
     private final OAuthTokens oauthTokens;
+
     private final DelegationTokenLogins delegationTokenLogins;
     /** Created lazily. Guarded by {@code this}. */
     private SSLContext sslContext;
@@ -76,34 +78,54 @@ final class Security {
         this.config = config;
         boolean usesAcls = usesAcls(config, listeners);
         boolean isSecured = usesAcls || listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
-        this.authorizer = usesAcls ? Optional.of(new Authorizer(image, superUsers(), config.getBoolean("allow.everyone.if.no.acl.found"))) : Optional.empty();
+        this.authorizer = usesAcls
+                ? Optional.of(new Authorizer(image, superUsers(), config.getBoolean("allow.everyone.if.no.acl.found")))
+                : Optional.empty();
         this.platformLogins = isSecured ? new PlatformLogins() : null;
         this.users = isSecured ? new Users(image) : null;
-        this.delegationTokenLogins = new DelegationTokenLogins(config.delegationTokens(), image, InstantSource.system());
-        this.peerAuthenticator = isSecured && hasCertificate() ? new NodeCertificates(() -> new TlsServer(new TlsFiles(peerTlsSettings()), ""),
-                List.of(config.get("cluster.ssl.names").strip().split("\\s*,\\s*")), config.getBoolean("cluster.ssl.required")) : PeerAuthenticator.NONE;
-        listeners.stream().filter(ClientListener::isEncrypted).forEach(listener -> tls.put(listener, createTlsServer(listener)));
-        boolean usesOAuth = listeners.stream().filter(ClientListener::usesSasl).flatMap(listener -> mechanisms(listener).stream()).toList().contains(OAuthTokens.MECHANISM);
-        this.oauthTokens = usesOAuth ? new OAuthTokens(config.values().entrySet().stream().filter(setting -> setting.getKey().startsWith(OAUTH_PREFIX))
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))) : null;
+        this.delegationTokenLogins =
+                new DelegationTokenLogins(config.delegationTokens(), image, InstantSource.system());
+        this.peerAuthenticator = isSecured && hasCertificate()
+                ? new NodeCertificates(
+                        () -> new TlsServer(new TlsFiles(peerTlsSettings()), ""),
+                        List.of(config.get("cluster.ssl.names").strip().split("\\s*,\\s*")),
+                        config.getBoolean("cluster.ssl.required"))
+                : PeerAuthenticator.NONE;
+        listeners.stream()
+                .filter(ClientListener::isEncrypted)
+                .forEach(listener -> tls.put(listener, createTlsServer(listener)));
+        boolean usesOAuth = listeners.stream()
+                .filter(ClientListener::usesSasl)
+                .flatMap(listener -> mechanisms(listener).stream())
+                .toList()
+                .contains(OAuthTokens.MECHANISM);
+        this.oauthTokens = usesOAuth
+                ? new OAuthTokens(config.values().entrySet().stream()
+                        .filter(setting -> setting.getKey().startsWith(OAUTH_PREFIX))
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+                : null;
         SecuredMarker.reconcile(config, isSecured);
     }
 
     private static boolean usesAcls(BrokerConfig config, List<ClientListener> listeners) {
         String className = config.get(AUTHORIZER);
         if (!className.isBlank() && !AUTHORIZERS.contains(className)) {
-            throw new IllegalStateException(AUTHORIZER + "=" + className + " is not supported; remove the setting to use the built-in authorizer, which behaves like Kafka's StandardAuthorizer");
+            throw new IllegalStateException(AUTHORIZER + "=" + className
+                    + " is not supported; remove the setting to use the built-in authorizer, which behaves"
+                    + " like Kafka's StandardAuthorizer");
         }
         // As in Kafka, an explicitly empty value disables the authorizer.
-        return !className.isBlank() || !config.set().contains(AUTHORIZER) && listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
+        return !className.isBlank()
+                || !config.set().contains(AUTHORIZER)
+                        && listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
     }
 
     private Set<String> superUsers() {
         Set<String> all = new HashSet<>();
         for (String user : config.get(SUPER_USERS).split(";")) {
             if (!user.isBlank() && user.indexOf(':') < 1) {
-                throw new IllegalStateException(SUPER_USERS + "=" + config.get(SUPER_USERS) + ": '" + user.strip() + "' is not a principal; use User:" + user.strip()
-                        + ", and separate several with semicolons");
+                throw new IllegalStateException(SUPER_USERS + "=" + config.get(SUPER_USERS) + ": '" + user.strip()
+                        + "' is not a principal; use User:" + user.strip() + ", and separate several with semicolons");
             }
             if (!user.isBlank()) {
                 all.add(user.strip());
@@ -116,8 +138,13 @@ final class Security {
         Map<String, String> settings = new HashMap<>(tlsSettings(key -> listener.setting(config, key)));
         settings.put(ClientListener.CLIENT_AUTH, listener.clientAuth(config));
         if (!listener.clientAuth(config).equals(listener.setting(config, ClientListener.CLIENT_AUTH))) {
-            LOG.warn("{}={} does not apply to listener {}, whose clients authenticate with SASL; to also request a client certificate, set {}",
-                    ClientListener.CLIENT_AUTH, config.get(ClientListener.CLIENT_AUTH), listener, listener.key(ClientListener.CLIENT_AUTH));
+            LOG.warn(
+                    "{}={} does not apply to listener {}, whose clients authenticate with SASL; to also request a"
+                            + " client certificate, set {}",
+                    ClientListener.CLIENT_AUTH,
+                    config.get(ClientListener.CLIENT_AUTH),
+                    listener,
+                    listener.key(ClientListener.CLIENT_AUTH));
         }
         try {
             return new TlsServer(new TlsFiles(settings), settings.get("ssl.principal.mapping.rules"));
@@ -127,11 +154,14 @@ final class Security {
     }
 
     private Map<String, String> tlsSettings(UnaryOperator<String> values) {
-        return config.values().keySet().stream().filter(key -> key.startsWith("ssl.")).collect(Collectors.toMap(Function.identity(), values));
+        return config.values().keySet().stream()
+                .filter(key -> key.startsWith("ssl."))
+                .collect(Collectors.toMap(Function.identity(), values));
     }
 
     private boolean hasCertificate() {
-        return Stream.of("ssl.certificate", "ssl.keystore.location", "ssl.keystore.key").anyMatch(key -> !config.get(key).isBlank());
+        return Stream.of("ssl.certificate", "ssl.keystore.location", "ssl.keystore.key")
+                .anyMatch(key -> !config.get(key).isBlank());
     }
 
     /**
@@ -140,7 +170,8 @@ final class Security {
      */
     private Map<String, String> peerTlsSettings() {
         Map<String, String> settings = new HashMap<>(tlsSettings(config::get));
-        String ca = config.get("cluster.ssl.ca").isBlank() ? config.get("ssl.certificate") : config.get("cluster.ssl.ca");
+        String ca =
+                config.get("cluster.ssl.ca").isBlank() ? config.get("ssl.certificate") : config.get("cluster.ssl.ca");
         if (!ca.isBlank()) {
             settings.put("ssl.ca", ca);
         }
@@ -149,18 +180,26 @@ final class Security {
     }
 
     private List<String> mechanisms(ClientListener listener) {
-        List<String> enabled = List.of(listener.setting(config, MECHANISMS).strip().split("\\s*,\\s*"));
+        List<String> enabled =
+                List.of(listener.setting(config, MECHANISMS).strip().split("\\s*,\\s*"));
         for (String mechanism : enabled) {
-            if (!ScramMechanism.isScram(mechanism) && !mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) && !mechanism.equals(OAuthTokens.MECHANISM)) {
-                throw new IllegalStateException(MECHANISMS + "=" + listener.setting(config, MECHANISMS) + ": unsupported mechanism " + mechanism
-                        + "; use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER");
+            if (!ScramMechanism.isScram(mechanism)
+                    && !mechanism.equals(PlainSaslServer.PLAIN_MECHANISM)
+                    && !mechanism.equals(OAuthTokens.MECHANISM)) {
+                throw new IllegalStateException(
+                        MECHANISMS + "=" + listener.setting(config, MECHANISMS) + ": unsupported mechanism " + mechanism
+                                + "; use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER");
             }
         }
         // Without TLS, the other mechanisms would send passwords and tokens in clear text.
-        List<String> safe = enabled.stream().filter(mechanism -> listener.isEncrypted() || ScramMechanism.isScram(mechanism)).toList();
+        List<String> safe = enabled.stream()
+                .filter(mechanism -> listener.isEncrypted() || ScramMechanism.isScram(mechanism))
+                .toList();
         if (safe.isEmpty()) {
-            throw new IllegalStateException("listener " + listener + " does not use TLS, so clients cannot authenticate with " + enabled + "; enable TLS with "
-                    + listener.name() + ":SASL_SSL in listener.security.protocol.map, or add SCRAM-SHA-512 to " + MECHANISMS);
+            throw new IllegalStateException(
+                    "listener " + listener + " does not use TLS, so clients cannot authenticate with " + enabled
+                            + "; enable TLS with " + listener.name()
+                            + ":SASL_SSL in listener.security.protocol.map, or add SCRAM-SHA-512 to " + MECHANISMS);
         }
         return safe;
     }
@@ -183,8 +222,10 @@ final class Security {
     /** @throws IllegalStateException if this node's certificate is not valid for the host name */
     void checkCertificateHost(String host) {
         if (peerAuthenticator instanceof NodeCertificates certificates && !certificates.isValidFor(host)) {
-            throw new IllegalStateException("this node is advertised to other nodes as " + host + ", but its certificate is for " + certificates.hosts()
-                    + "; create one for that name with 'millrace secure --node " + host + " --out DIR', or set advertised.listen to a name in the certificate");
+            throw new IllegalStateException(
+                    "this node is advertised to other nodes as " + host + ", but its certificate is for "
+                            + certificates.hosts() + "; create one for that name with 'millrace secure --node " + host
+                            + " --out DIR', or set advertised.listen to a name in the certificate");
         }
     }
 
@@ -210,7 +251,10 @@ final class Security {
     synchronized SSLContext sslContext() {
         if (sslContext == null) {
             // Nodes also call each other over REST, and present their certificates there.
-            sslContext = new ReloadingSslContext(peerAuthenticator instanceof NodeCertificates certificates ? certificates.keys() : new TlsServer(new TlsFiles(tlsSettings(config::get)), ""));
+            sslContext = new ReloadingSslContext(
+                    peerAuthenticator instanceof NodeCertificates certificates
+                            ? certificates.keys()
+                            : new TlsServer(new TlsFiles(tlsSettings(config::get)), ""));
         }
         return sslContext;
     }
@@ -218,14 +262,25 @@ final class Security {
     /** @param clusterAddress supplies the cluster address to which joining nodes are redirected */
     ListenerSecurity listenerSecurity(ClientListener listener, Supplier<String> clusterAddress) {
         long lifetime = Long.parseLong(listener.setting(config, "connections.max.reauth.ms"));
-        return new ListenerSecurity(tls.get(listener), !listener.usesSasl() ? null
-                : new UserLogins(users, mechanisms(listener), lifetime > 0 ? Optional.of(lifetime) : Optional.empty(), oauthTokens, delegationTokenLogins), callers(),
+        return new ListenerSecurity(
+                tls.get(listener),
+                !listener.usesSasl()
+                        ? null
+                        : new UserLogins(
+                                users,
+                                mechanisms(listener),
+                                lifetime > 0 ? Optional.of(lifetime) : Optional.empty(),
+                                oauthTokens,
+                                delegationTokenLogins),
+                callers(),
                 peerAuthenticator.isSecured() ? clusterAddress : null);
     }
 
     /** Returns the security of the listener for in-process clients. */
     ListenerSecurity inProcessSecurity() {
-        return platformLogins == null ? ListenerSecurity.UNSECURED : new ListenerSecurity(null, platformLogins, callers(), null);
+        return platformLogins == null
+                ? ListenerSecurity.UNSECURED
+                : new ListenerSecurity(null, platformLogins, callers(), null);
     }
 
     /** Empty unless OAUTHBEARER is enabled. */
@@ -246,7 +301,8 @@ final class Security {
         try {
             Topic.validate(topic);
         } catch (InvalidTopicException e) {
-            throw new IllegalStateException(AUDIT_TOPIC + "=" + topic + " is not a valid topic name: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    AUDIT_TOPIC + "=" + topic + " is not a valid topic name: " + e.getMessage(), e);
         }
         Map<String, String> client = new HashMap<>(clientSettings("Platform:audit"));
         client.put("bootstrap.servers", address);
@@ -264,8 +320,11 @@ final class Security {
 
     Callers callers() {
         Authorizer acls = authorizer.orElse(null);
-        return platformLogins == null ? (_, _) -> Caller.UNRESTRICTED : (principal, address) -> principal instanceof RemotePrincipal remote
-                ? new Caller(remote.plain(), remote.host(), acls) : new Caller(principal, address.getHostAddress(), acls);
+        return platformLogins == null
+                ? (_, _) -> Caller.UNRESTRICTED
+                : (principal, address) -> principal instanceof RemotePrincipal remote
+                        ? new Caller(remote.plain(), remote.host(), acls)
+                        : new Caller(principal, address.getHostAddress(), acls);
     }
 
     /** Returns the settings that an in-process client needs besides the address. */

@@ -75,31 +75,33 @@ class BrokerSettingsTest {
 
     @BeforeAll
     static void start() {
-        broker = BrokerServer.start(BrokerConfig.with(data, Map.ofEntries(
-                entry("listeners", "PLAINTEXT://127.0.0.1:0,QUORUM://127.0.0.1:0"),
-                entry("controller.listener.names", "QUORUM"),
-                entry("cluster.listen", "127.0.0.2:0"),
-                entry("node.id", "7"),
-                entry("num.partitions", "3"),
-                entry("offsets.topic.num.partitions", "2"),
-                entry("transaction.state.log.num.partitions", "1"),
-                entry("fetch.max.bytes", "2500"),
-                entry("max.incremental.fetch.session.cache.slots", "0"),
-                entry("max.in.flight.requests", "1"),
-                entry("socket.request.max.bytes", "20000"),
-                entry("group.min.session.timeout.ms", "100"),
-                entry("group.max.session.timeout.ms", "20000"),
-                entry("offset.metadata.max.bytes", "5"),
-                entry("transaction.max.timeout.ms", "600000"),
-                entry("transaction.partition.verification.enable", "false"),
-                entry("producer.id.expiration.ms", "1"),
-                entry("log.retention.check.interval.ms", "20"),
-                entry("log.cleaner.enable", "false"),
-                entry("log.journal.bytes", "1048576"),
-                entry("quota.window.num", "3"),
-                entry("quota.window.size.seconds", "50"),
-                entry("controller.quota.window.num", "3"),
-                entry("controller.quota.window.size.seconds", "100"))));
+        broker = BrokerServer.start(BrokerConfig.with(
+                data,
+                Map.ofEntries(
+                        entry("listeners", "PLAINTEXT://127.0.0.1:0,QUORUM://127.0.0.1:0"),
+                        entry("controller.listener.names", "QUORUM"),
+                        entry("cluster.listen", "127.0.0.2:0"),
+                        entry("node.id", "7"),
+                        entry("num.partitions", "3"),
+                        entry("offsets.topic.num.partitions", "2"),
+                        entry("transaction.state.log.num.partitions", "1"),
+                        entry("fetch.max.bytes", "2500"),
+                        entry("max.incremental.fetch.session.cache.slots", "0"),
+                        entry("max.in.flight.requests", "1"),
+                        entry("socket.request.max.bytes", "20000"),
+                        entry("group.min.session.timeout.ms", "100"),
+                        entry("group.max.session.timeout.ms", "20000"),
+                        entry("offset.metadata.max.bytes", "5"),
+                        entry("transaction.max.timeout.ms", "600000"),
+                        entry("transaction.partition.verification.enable", "false"),
+                        entry("producer.id.expiration.ms", "1"),
+                        entry("log.retention.check.interval.ms", "20"),
+                        entry("log.cleaner.enable", "false"),
+                        entry("log.journal.bytes", "1048576"),
+                        entry("quota.window.num", "3"),
+                        entry("quota.window.size.seconds", "50"),
+                        entry("controller.quota.window.num", "3"),
+                        entry("controller.quota.window.size.seconds", "100"))));
         admin = new TestClients(broker).admin();
     }
 
@@ -125,7 +127,8 @@ class BrokerSettingsTest {
         ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, "7");
         Config config = admin.describeConfigs(List.of(node)).all().get().get(node);
         assertThat(config.get("listeners").value()).isEqualTo("PLAINTEXT://" + broker.advertised());
-        int port = HostPort.parse("cluster.listen", config.get("cluster.listen").value()).port();
+        int port = HostPort.parse("cluster.listen", config.get("cluster.listen").value())
+                .port();
         try (Socket peer = new Socket("127.0.0.2", port)) {
             assertThat(peer.isConnected()).isTrue();
         }
@@ -133,11 +136,14 @@ class BrokerSettingsTest {
 
     @Test
     void topicsHaveTheConfiguredNumberOfPartitions() throws Exception {
-        admin.createTopics(List.of(new NewTopic("default", Optional.empty(), Optional.empty()))).all().get();
+        admin.createTopics(List.of(new NewTopic("default", Optional.empty(), Optional.empty())))
+                .all()
+                .get();
         admin.listGroups().all().get();
         admin.listTransactions().all().get();
         List<String> names = List.of("default", "__consumer_offsets", "__transaction_state");
-        Map<String, TopicDescription> topics = admin.describeTopics(names).allTopicNames().get();
+        Map<String, TopicDescription> topics =
+                admin.describeTopics(names).allTopicNames().get();
         assertThat(names).map(name -> topics.get(name).partitions().size()).containsExactly(3, 2, 1);
     }
 
@@ -147,13 +153,15 @@ class BrokerSettingsTest {
         for (int i = 0; i < 5; i++) {
             produce("fetched", records(1_000));
         }
-        assertThat(fetchedBytes((FetchResponseData) wire.call(ApiKeys.FETCH, 12, fetch("fetched", 0)))).isBetween(2_000, 2_500);
+        assertThat(fetchedBytes((FetchResponseData) wire.call(ApiKeys.FETCH, 12, fetch("fetched", 0))))
+                .isBetween(2_000, 2_500);
     }
 
     @Test
     void thereAreNoMoreFetchSessionsThanSlots() throws Exception {
         create("session");
-        FetchResponseData response = (FetchResponseData) wire.call(ApiKeys.FETCH, 12, fetch("session", 0).setSessionEpoch(0));
+        FetchResponseData response = (FetchResponseData)
+                wire.call(ApiKeys.FETCH, 12, fetch("session", 0).setSessionEpoch(0));
         assertThat(response.errorCode()).isZero();
         assertThat(response.sessionId()).isZero();
     }
@@ -164,32 +172,48 @@ class BrokerSettingsTest {
         int fetch = wire.send(ApiKeys.FETCH, 12, fetch("pipelined", 300));
         int waiting = wire.send(ApiKeys.FETCH, 12, fetch("pipelined", 0));
         int produce = wire.send(ApiKeys.PRODUCE, 9, produceRequest("pipelined", records(10)));
-        assertThat(fetchedBytes((FetchResponseData) wire.receive(ApiKeys.FETCH, 12, fetch))).isZero();
+        assertThat(fetchedBytes((FetchResponseData) wire.receive(ApiKeys.FETCH, 12, fetch)))
+                .isZero();
         wire.receive(ApiKeys.FETCH, 12, waiting);
-        assertThat(error((ProduceResponseData) wire.receive(ApiKeys.PRODUCE, 9, produce))).isEqualTo(Errors.NONE);
+        assertThat(error((ProduceResponseData) wire.receive(ApiKeys.PRODUCE, 9, produce)))
+                .isEqualTo(Errors.NONE);
     }
 
     @Test
     void aRequestThatIsTooLargeClosesItsConnection() throws Exception {
         create("large");
         assertThat(error(produce("large", records(19_000)))).isEqualTo(Errors.NONE);
-        assertThatThrownBy(() -> produce("large", records(20_001))).isInstanceOfAny(EOFException.class, SocketException.class);
+        assertThatThrownBy(() -> produce("large", records(20_001)))
+                .isInstanceOfAny(EOFException.class, SocketException.class);
     }
 
     @ParameterizedTest
-    @CsvSource({"99, INVALID_SESSION_TIMEOUT", "100, MEMBER_ID_REQUIRED", "20000, MEMBER_ID_REQUIRED", "20001, INVALID_SESSION_TIMEOUT"})
+    @CsvSource({
+        "99, INVALID_SESSION_TIMEOUT",
+        "100, MEMBER_ID_REQUIRED",
+        "20000, MEMBER_ID_REQUIRED",
+        "20001, INVALID_SESSION_TIMEOUT"
+    })
     void aSessionTimeoutMustBeWithinTheBounds(int timeoutMs, Errors expected) throws Exception {
         JoinGroupRequestData request = new JoinGroupRequestData()
-                .setGroupId("sessions").setSessionTimeoutMs(timeoutMs).setProtocolType("consumer");
+                .setGroupId("sessions")
+                .setSessionTimeoutMs(timeoutMs)
+                .setProtocolType("consumer");
         request.protocols().add(new JoinGroupRequestProtocol().setName("range"));
-        assertThat(((JoinGroupResponseData) wire.call(ApiKeys.JOIN_GROUP, 5, request)).errorCode()).isEqualTo(expected.code());
+        assertThat(((JoinGroupResponseData) wire.call(ApiKeys.JOIN_GROUP, 5, request)).errorCode())
+                .isEqualTo(expected.code());
     }
 
     @Test
     void theMetadataOfAnOffsetIsLimited() throws Exception {
         TopicPartition partition = create("committed");
-        admin.alterConsumerGroupOffsets("notes", Map.of(partition, new OffsetAndMetadata(0, "12345"))).all().get();
-        assertThatThrownBy(() -> admin.alterConsumerGroupOffsets("notes", Map.of(partition, new OffsetAndMetadata(0, "123456"))).all().get())
+        admin.alterConsumerGroupOffsets("notes", Map.of(partition, new OffsetAndMetadata(0, "12345")))
+                .all()
+                .get();
+        assertThatThrownBy(() -> admin.alterConsumerGroupOffsets(
+                                "notes", Map.of(partition, new OffsetAndMetadata(0, "123456")))
+                        .all()
+                        .get())
                 .hasCauseInstanceOf(OffsetMetadataTooLarge.class);
     }
 
@@ -212,9 +236,20 @@ class BrokerSettingsTest {
     @Test
     void anIdleProducerExpiresAtTheNextRetentionCheck() throws Exception {
         TopicPartition partition = create("idle");
-        assertThat(error(produce("idle", MemoryRecords.withIdempotentRecords(Compression.NONE, 99, (short) 0, 0,
-                new SimpleRecord(System.currentTimeMillis(), new byte[1]))))).isEqualTo(Errors.NONE);
-        while (!admin.describeProducers(List.of(partition)).partitionResult(partition).get().activeProducers().isEmpty()) {
+        assertThat(error(produce(
+                        "idle",
+                        MemoryRecords.withIdempotentRecords(
+                                Compression.NONE,
+                                99,
+                                (short) 0,
+                                0,
+                                new SimpleRecord(System.currentTimeMillis(), new byte[1])))))
+                .isEqualTo(Errors.NONE);
+        while (!admin.describeProducers(List.of(partition))
+                .partitionResult(partition)
+                .get()
+                .activeProducers()
+                .isEmpty()) {
             LockSupport.parkNanos(10_000_000);
         }
     }
@@ -232,7 +267,9 @@ class BrokerSettingsTest {
         }
         try (Stream<Path> files = Files.list(data.resolve("logs"))) {
             assertThat(files.filter(file -> file.getFileName().toString().startsWith("journal-"))
-                    .mapToLong(file -> file.toFile().length()).sum()).isBetween(1L, 1_048_576L);
+                            .mapToLong(file -> file.toFile().length())
+                            .sum())
+                    .isBetween(1L, 1_048_576L);
         }
     }
 
@@ -253,8 +290,13 @@ class BrokerSettingsTest {
             List<Errors> errors = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 CreateTopicsRequestData request = new CreateTopicsRequestData();
-                request.topics().add(new CreatableTopic().setName("burst-" + i).setNumPartitions(2).setReplicationFactor((short) 1));
-                CreateTopicsResponseData response = (CreateTopicsResponseData) wire.call(ApiKeys.CREATE_TOPICS, 7, request);
+                request.topics()
+                        .add(new CreatableTopic()
+                                .setName("burst-" + i)
+                                .setNumPartitions(2)
+                                .setReplicationFactor((short) 1));
+                CreateTopicsResponseData response =
+                        (CreateTopicsResponseData) wire.call(ApiKeys.CREATE_TOPICS, 7, request);
                 errors.add(Errors.forCode(response.topics().iterator().next().errorCode()));
                 if (response.throttleTimeMs() > 0) {
                     // A throttled connection is not read for that long.
@@ -272,17 +314,26 @@ class BrokerSettingsTest {
 
     private static void withQuota(String key, double value, Requests requests) throws Exception {
         ClientQuotaEntity client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "wire"));
-        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(new ClientQuotaAlteration.Op(key, value))))).all().get();
+        admin.alterClientQuotas(
+                        List.of(new ClientQuotaAlteration(client, List.of(new ClientQuotaAlteration.Op(key, value)))))
+                .all()
+                .get();
         try {
             requests.send();
         } finally {
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(new ClientQuotaAlteration.Op(key, null))))).all().get();
+            admin.alterClientQuotas(List.of(
+                            new ClientQuotaAlteration(client, List.of(new ClientQuotaAlteration.Op(key, null)))))
+                    .all()
+                    .get();
         }
     }
 
     private static void set(String node, String key, String value) throws Exception {
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, node),
-                List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)))).all().get();
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.BROKER, node),
+                        List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
     }
 
     private static TopicPartition create(String topic) throws Exception {
@@ -295,16 +346,20 @@ class BrokerSettingsTest {
         InitProducerIdResponseData producer = init(name, 60_000);
         MemoryRecords records = MemoryRecords.withTransactionalRecords(
                 Compression.NONE, producer.producerId(), producer.producerEpoch(), 0, new SimpleRecord(new byte[1]));
-        return error((ProduceResponseData) wire.call(ApiKeys.PRODUCE, 9, produceRequest(name, records).setTransactionalId(name)));
+        return error((ProduceResponseData)
+                wire.call(ApiKeys.PRODUCE, 9, produceRequest(name, records).setTransactionalId(name)));
     }
 
     private InitProducerIdResponseData init(String id, int timeoutMs) throws IOException {
-        return (InitProducerIdResponseData) wire.call(ApiKeys.INIT_PRODUCER_ID, 4,
+        return (InitProducerIdResponseData) wire.call(
+                ApiKeys.INIT_PRODUCER_ID,
+                4,
                 new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(timeoutMs));
     }
 
     private static MemoryRecords records(int bytes) {
-        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), new byte[bytes]));
+        return MemoryRecords.withRecords(
+                Compression.NONE, new SimpleRecord(System.currentTimeMillis(), new byte[bytes]));
     }
 
     private ProduceResponseData produce(String topic, MemoryRecords records) throws IOException {
@@ -312,18 +367,31 @@ class BrokerSettingsTest {
     }
 
     private static ProduceRequestData produceRequest(String topic, MemoryRecords records) {
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
-        request.topicData().add(new TopicProduceData().setName(topic).setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
+        ProduceRequestData request =
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+        request.topicData()
+                .add(new TopicProduceData()
+                        .setName(topic)
+                        .setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
         return request;
     }
 
     private static Errors error(ProduceResponseData response) {
-        return Errors.forCode(response.responses().iterator().next().partitionResponses().getFirst().errorCode());
+        return Errors.forCode(response.responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst()
+                .errorCode());
     }
 
     private static FetchRequestData fetch(String topic, int waitMs) {
-        return new FetchRequestData().setMaxWaitMs(waitMs).setMinBytes(1).setTopics(List.of(
-                new FetchTopic().setTopic(topic).setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(1 << 20)))));
+        return new FetchRequestData()
+                .setMaxWaitMs(waitMs)
+                .setMinBytes(1)
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic(topic)
+                        .setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(1 << 20)))));
     }
 
     private static int fetchedBytes(FetchResponseData response) {

@@ -53,7 +53,8 @@ class CleanerEffectsTest {
     @ParameterizedTest
     @CsvSource({"1048576, 0.001, true", "1048576, 0.9, false", "134217728, 0.001, false"})
     void keysThatDoNotFitTheBufferTakeSeveralPasses(String bytes, String loadFactor, boolean several) throws Exception {
-        start(Map.of("log.cleaner.dedupe.buffer.size", bytes, "log.cleaner.io.buffer.load.factor", loadFactor),
+        start(
+                Map.of("log.cleaner.dedupe.buffer.size", bytes, "log.cleaner.io.buffer.load.factor", loadFactor),
                 Map.of("min.cleanable.dirty.ratio", "0"));
         write(KEYS);
         assertThat(clean()).isPositive().matches(passes -> passes > 1 == several);
@@ -66,7 +67,9 @@ class CleanerEffectsTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         clean();
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).as("half of it is for reading").isGreaterThan(16 << 20);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                .as("half of it is for reading")
+                .isGreaterThan(16 << 20);
     }
 
     @Test
@@ -96,13 +99,15 @@ class CleanerEffectsTest {
         cleaner = LogCleaner.start(store.compactedLogs(), CleanerSettings.of(NodeSettings.of(node)), Clock.systemUTC());
         Map<String, String> topic = new HashMap<>(topicSettings);
         topic.putAll(Map.of("cleanup.policy", "compact", "segment.bytes", "4000"));
-        log = store.create(List.of(new TopicPartition("table", 0)), new Uuid(1, 1), LogConfig.of(topic)).getFirst();
+        log = store.create(List.of(new TopicPartition("table", 0)), new Uuid(1, 1), LogConfig.of(topic))
+                .getFirst();
     }
 
     /** Appends records with timestamps that are two hours old. */
     private void write(int keys) throws InterruptedException {
         for (int key = 0; key < keys; key++) {
-            SimpleRecord record = new SimpleRecord(System.currentTimeMillis() - 7_200_000, ("key-" + key).getBytes(UTF_8), new byte[1]);
+            SimpleRecord record = new SimpleRecord(
+                    System.currentTimeMillis() - 7_200_000, ("key-" + key).getBytes(UTF_8), new byte[1]);
             log.append(MemoryRecords.withRecords(Compression.NONE, record), Origin.CLIENT, 0, true);
         }
         log.requestDurable();

@@ -60,17 +60,27 @@ class ClusterAdministrationTest {
 
     @TempDir
     static Path directory;
+
     private static Admin admin;
 
     @BeforeAll
     @Timeout(120)
     static void start() throws Exception {
         for (int id : ALL) {
-            NODES.add(BrokerServer.start(BrokerConfig.with(directory.resolve("node-" + id),
-                    NODES.isEmpty() ? Map.of("listen", "127.0.0.1:0") : Map.of("listen", "127.0.0.1:0", "cluster.join", NODES.getFirst().advertised()))));
+            NODES.add(BrokerServer.start(BrokerConfig.with(
+                    directory.resolve("node-" + id),
+                    NODES.isEmpty()
+                            ? Map.of("listen", "127.0.0.1:0")
+                            : Map.of(
+                                    "listen",
+                                    "127.0.0.1:0",
+                                    "cluster.join",
+                                    NODES.getFirst().advertised()))));
         }
         admin = new TestClients(NODES.getFirst()).admin();
-        await(() -> NODES.stream().allMatch(node -> node.shared().nodes().stream().filter(ClusterNode::live).count() == ALL.size()));
+        await(() -> NODES.stream()
+                .allMatch(node ->
+                        node.shared().nodes().stream().filter(ClusterNode::live).count() == ALL.size()));
     }
 
     @AfterAll
@@ -85,24 +95,37 @@ class ClusterAdministrationTest {
         TopicPartition partition = createAndFill("verified", ALL, "value");
         for (int id : ALL) {
             await(() -> replica(id, partition, 0).highWatermark() == RECORDS);
-            assertThat(FetchResponse.recordsOrFail(replica(id, partition, 0)).records()).hasSize(RECORDS);
-            assertThat(replica(id, partition, 0).records()).isEqualTo(replica(1, partition, 0).records());
+            assertThat(FetchResponse.recordsOrFail(replica(id, partition, 0)).records())
+                    .hasSize(RECORDS);
+            assertThat(replica(id, partition, 0).records())
+                    .isEqualTo(replica(1, partition, 0).records());
         }
     }
 
     @Test
     void aConsumerIsServedByTheLeaderOnly() throws Exception {
         TopicPartition partition = createAndFill("consumed", List.of(1, 2), "value");
-        assertThat(Errors.forCode(fetch(2, FetchRequest.ORDINARY_CONSUMER_ID, partition, 0).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(Errors.forCode(replica(3, partition, 0).errorCode())).as("on a node without a replica").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(Errors.forCode(fetch(2, FetchRequest.ORDINARY_CONSUMER_ID, partition, 0)
+                        .errorCode()))
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(Errors.forCode(replica(3, partition, 0).errorCode()))
+                .as("on a node without a replica")
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
     void deleteRecordsRespondsAfterAllReplicasHaveDeleted() throws Exception {
         TopicPartition partition = createAndFill("deleted", ALL, "value");
         for (long before : List.of(2L, (long) RECORDS)) {
-            assertThat(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before))).lowWatermarks().get(partition).get().lowWatermark()).isEqualTo(before);
-            assertThat(ALL).allSatisfy(id -> assertThat(replica(id, partition, before).logStartOffset()).isEqualTo(before));
+            assertThat(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before)))
+                            .lowWatermarks()
+                            .get(partition)
+                            .get()
+                            .lowWatermark())
+                    .isEqualTo(before);
+            assertThat(ALL)
+                    .allSatisfy(id -> assertThat(replica(id, partition, before).logStartOffset())
+                            .isEqualTo(before));
         }
     }
 
@@ -110,26 +133,45 @@ class ClusterAdministrationTest {
     void aFollowerDescribesItsProducers() throws Exception {
         TopicPartition partition = createAndFill("produced", ALL, "value");
         await(() -> replica(3, partition, 0).highWatermark() == RECORDS);
-        assertThat(admin.describeProducers(List.of(partition), new DescribeProducersOptions().brokerId(3)).partitionResult(partition).get().activeProducers())
-                .extracting(ProducerState::lastSequence).containsExactly(RECORDS - 1);
+        assertThat(admin.describeProducers(List.of(partition), new DescribeProducersOptions().brokerId(3))
+                        .partitionResult(partition)
+                        .get()
+                        .activeProducers())
+                .extracting(ProducerState::lastSequence)
+                .containsExactly(RECORDS - 1);
     }
 
     @Test
     void newPartitionsHaveAsManyReplicasAsTheFirst() throws Exception {
-        assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("uneven", Map.of(0, List.of(1, 2), 1, List.of(1))))).all().get())
-                .cause().isInstanceOf(InvalidReplicaAssignmentException.class).hasMessageContaining("partition 1: the assignment has 1 replicas; it needs 2");
+        assertThatThrownBy(() -> admin.createTopics(
+                                List.of(new NewTopic("uneven", Map.of(0, List.of(1, 2), 1, List.of(1)))))
+                        .all()
+                        .get())
+                .cause()
+                .isInstanceOf(InvalidReplicaAssignmentException.class)
+                .hasMessageContaining("partition 1: the assignment has 1 replicas; it needs 2");
         createAndFill("even", List.of(1, 2), "value");
-        assertThatThrownBy(() -> admin.createPartitions(Map.of("even", NewPartitions.increaseTo(2, List.of(ALL)))).all().get())
+        assertThatThrownBy(() -> admin.createPartitions(Map.of("even", NewPartitions.increaseTo(2, List.of(ALL))))
+                        .all()
+                        .get())
                 .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
-        admin.createPartitions(Map.of("even", NewPartitions.increaseTo(2, List.of(List.of(2, 3))))).all().get();
+        admin.createPartitions(Map.of("even", NewPartitions.increaseTo(2, List.of(List.of(2, 3)))))
+                .all()
+                .get();
     }
 
     @Test
     void aReassignmentKeepsTheReplicationFactorOnRequest() throws Exception {
         TopicPartition partition = createAndFill("kept", List.of(1, 2), "value");
-        AlterPartitionReassignmentsOptions same = new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false);
-        assertThatThrownBy(() -> admin.alterPartitionReassignments(reassignment(partition, List.of(1)), same).all().get()).hasCauseInstanceOf(InvalidReplicationFactorException.class);
-        admin.alterPartitionReassignments(reassignment(partition, List.of(1, 3)), same).all().get();
+        AlterPartitionReassignmentsOptions same =
+                new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false);
+        assertThatThrownBy(() -> admin.alterPartitionReassignments(reassignment(partition, List.of(1)), same)
+                        .all()
+                        .get())
+                .hasCauseInstanceOf(InvalidReplicationFactorException.class);
+        admin.alterPartitionReassignments(reassignment(partition, List.of(1, 3)), same)
+                .all()
+                .get();
         await(() -> replica(3, partition, 0).highWatermark() == RECORDS);
     }
 
@@ -137,9 +179,14 @@ class ClusterAdministrationTest {
     void aReassignmentContinuesWhenItsThrottleIsRemoved() throws Exception {
         TopicPartition partition = createAndFill("throttled", List.of(1), "x".repeat(600_000));
         ConfigResource leader = new ConfigResource(ConfigResource.Type.BROKER, "1");
-        alter(new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()), "leader.replication.throttled.replicas", "*");
+        alter(
+                new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()),
+                "leader.replication.throttled.replicas",
+                "*");
         alter(leader, "leader.replication.throttled.rate", "1");
-        admin.alterPartitionReassignments(reassignment(partition, List.of(1, 2))).all().get();
+        admin.alterPartitionReassignments(reassignment(partition, List.of(1, 2)))
+                .all()
+                .get();
         // At this rate, the first batch uses up the quota for a week.
         await(() -> replica(2, partition, 0).highWatermark() > 0);
         assertThat(replica(2, partition, 0).highWatermark()).isLessThan(RECORDS);
@@ -151,27 +198,45 @@ class ClusterAdministrationTest {
     @Test
     void describeConfigsReturnsTheEffectiveValues() throws Exception {
         Config node = config(ConfigResource.Type.BROKER, "3");
-        assertThat(List.of("node.id", "default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.min.isr", "min.insync.replicas",
-                "auto.leader.rebalance.enable")).map(key -> node.get(key).value()).containsExactly("3", "3", "3", "2", "2", "true");
+        assertThat(List.of(
+                        "node.id",
+                        "default.replication.factor",
+                        "offsets.topic.replication.factor",
+                        "transaction.state.log.min.isr",
+                        "min.insync.replicas",
+                        "auto.leader.rebalance.enable"))
+                .map(key -> node.get(key).value())
+                .containsExactly("3", "3", "3", "2", "2", "true");
         createAndFill("three", ALL, "value");
         createAndFill("two", List.of(1, 2), "value");
-        assertThat(List.of(config(ConfigResource.Type.TOPIC, "three"), config(ConfigResource.Type.TOPIC, "two"))).map(topic -> topic.get("min.insync.replicas").value())
+        assertThat(List.of(config(ConfigResource.Type.TOPIC, "three"), config(ConfigResource.Type.TOPIC, "two")))
+                .map(topic -> topic.get("min.insync.replicas").value())
                 .containsExactly("2", "1");
-        assertThat(admin.createTopics(List.of(new NewTopic("demanding", 1, (short) 3).configs(Map.of("min.insync.replicas", "3")))).config("demanding").get()
-                .get("min.insync.replicas").value()).isEqualTo("3");
+        assertThat(admin.createTopics(List.of(
+                                new NewTopic("demanding", 1, (short) 3).configs(Map.of("min.insync.replicas", "3"))))
+                        .config("demanding")
+                        .get()
+                        .get("min.insync.replicas")
+                        .value())
+                .isEqualTo("3");
     }
 
     @Test
     void describeQuorumReturnsTheVoterEndpoints() throws Exception {
         await(() -> admin.describeMetadataQuorum().quorumInfo().get().voters().size() == ALL.size());
-        assertThat(admin.describeMetadataQuorum().quorumInfo().get().nodes()).containsOnlyKeys(ALL)
-                .allSatisfy((_, node) -> assertThat(node.endpoints()).singleElement().satisfies(endpoint -> assertThat(endpoint.host()).isEqualTo("127.0.0.1")));
+        assertThat(admin.describeMetadataQuorum().quorumInfo().get().nodes())
+                .containsOnlyKeys(ALL)
+                .allSatisfy((_, node) -> assertThat(node.endpoints())
+                        .singleElement()
+                        .satisfies(endpoint -> assertThat(endpoint.host()).isEqualTo("127.0.0.1")));
     }
 
     /** Creates a topic, waits until all nodes know it, and writes records to it. */
     private static TopicPartition createAndFill(String topic, List<Integer> replicas, String value) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
-        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)))).all().get();
+        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas))))
+                .all()
+                .get();
         for (int id : ALL) {
             await(() -> replica(id, partition, 0).errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         }
@@ -183,14 +248,20 @@ class ClusterAdministrationTest {
         return partition;
     }
 
-    private static Map<TopicPartition, Optional<NewPartitionReassignment>> reassignment(TopicPartition partition, List<Integer> replicas) {
+    private static Map<TopicPartition, Optional<NewPartitionReassignment>> reassignment(
+            TopicPartition partition, List<Integer> replicas) {
         return Map.of(partition, Optional.of(new NewPartitionReassignment(replicas)));
     }
 
     /** @param value null removes the setting */
     private static void alter(ConfigResource resource, String key, String value) throws Exception {
-        admin.incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET))))
-                .all().get();
+        admin.incrementalAlterConfigs(Map.of(
+                        resource,
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry(key, value),
+                                value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
     }
 
     private static Config config(ConfigResource.Type type, String name) throws Exception {
@@ -202,11 +273,20 @@ class ClusterAdministrationTest {
         return fetch(node, FetchRequest.DEBUGGING_CONSUMER_ID, partition, offset);
     }
 
-    private static PartitionData fetch(int node, int replicaId, TopicPartition partition, long offset) throws IOException {
+    private static PartitionData fetch(int node, int replicaId, TopicPartition partition, long offset)
+            throws IOException {
         try (WireClient client = new WireClient(NODES.get(node - 1).advertised())) {
-            FetchRequestData request = new FetchRequestData().setReplicaId(replicaId).setTopics(List.of(new FetchTopic().setTopic(partition.topic())
-                    .setPartitions(List.of(new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 16)))));
-            return ((FetchResponseData) client.call(ApiKeys.FETCH, 12, request)).responses().getFirst().partitions().getFirst();
+            FetchRequestData request = new FetchRequestData()
+                    .setReplicaId(replicaId)
+                    .setTopics(List.of(new FetchTopic()
+                            .setTopic(partition.topic())
+                            .setPartitions(List.of(
+                                    new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 16)))));
+            return ((FetchResponseData) client.call(ApiKeys.FETCH, 12, request))
+                    .responses()
+                    .getFirst()
+                    .partitions()
+                    .getFirst();
         }
     }
 

@@ -40,7 +40,10 @@ class ClusterMembershipTest {
     void aRejectedJoinCanBeRetried() {
         try (BrokerServer first = start("first", Map.of("listen", ANY_PORT))) {
             String seed = first.advertised();
-            assertThatThrownBy(() -> start("second", Map.of("listen", ANY_PORT, "cluster.join", seed, "advertised.listen", seed)).close())
+            assertThatThrownBy(() -> start(
+                                    "second",
+                                    Map.of("listen", ANY_PORT, "cluster.join", seed, "advertised.listen", seed))
+                            .close())
                     .hasMessageContaining("give each node its own");
             try (BrokerServer second = start("second", Map.of("listen", ANY_PORT, "cluster.join", seed))) {
                 assertThat(second.shared().nodes()).hasSize(2);

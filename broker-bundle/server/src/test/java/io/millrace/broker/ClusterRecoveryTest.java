@@ -37,7 +37,8 @@ class ClusterRecoveryTest {
             nodes.create("second", 2);
             assertThatThrownBy(() -> nodes.recover(2, false, true)).hasMessageContaining("in use");
             nodes.stop(2);
-            assertThatThrownBy(() -> nodes.recover(2, false, true)).hasMessageContaining("listens at the address of node 1");
+            assertThatThrownBy(() -> nodes.recover(2, false, true))
+                    .hasMessageContaining("listens at the address of node 1");
             nodes.stop(1);
 
             byte[] log = Files.readAllBytes(nodes.data(2).resolve("quorum/log"));
@@ -64,8 +65,12 @@ class ClusterRecoveryTest {
             CountDownLatch excluded = new CountDownLatch(1);
             nodes.start(node, 0).onExclusion(excluded::countDown);
             excluded.await();
-            assertThat(nodes.node(node).health().findings()).extracting(Finding::detail).anyMatch(detail -> detail.contains(advice));
-            assertThat(nodes.node(node).shared().nodes()).filteredOn(each -> each.id() == node && nodes.node(node).shared().isShared())
+            assertThat(nodes.node(node).health().findings())
+                    .extracting(Finding::detail)
+                    .anyMatch(detail -> detail.contains(advice));
+            assertThat(nodes.node(node).shared().nodes())
+                    .filteredOn(each ->
+                            each.id() == node && nodes.node(node).shared().isShared())
                     .noneMatch(ClusterNode::live);
             nodes.stop(node);
         } catch (IllegalStateException e) {
@@ -109,10 +114,12 @@ class ClusterRecoveryTest {
             nodes.startThree();
             nodes.create("orders", 1, 2, 3);
             nodes.stop(3, 2);
-            await(() -> nodes.node(1).health().findings().stream().anyMatch(each -> each.detail().contains("millrace cluster recover")));
+            await(() -> nodes.node(1).health().findings().stream()
+                    .anyMatch(each -> each.detail().contains("millrace cluster recover")));
             assertThatThrownBy(() -> nodes.start(4, 1)).hasMessageContaining("millrace cluster recover");
             try (Admin admin = nodes.admin(1)) {
-                assertThatThrownBy(() -> admin.unregisterBroker(3).all().get()).hasMessageContaining("millrace cluster recover");
+                assertThatThrownBy(() -> admin.unregisterBroker(3).all().get())
+                        .hasMessageContaining("millrace cluster recover");
             }
             nodes.stop(1);
 
@@ -197,7 +204,8 @@ class ClusterRecoveryTest {
                     await(() -> nodes.node(1).shared().replication().lacking() == 0);
                     nodes.stop(node);
                     int stopped = node;
-                    await(() -> nodes.node(1).shared().nodes().stream().noneMatch(each -> each.id() == stopped && each.live()));
+                    await(() -> nodes.node(1).shared().nodes().stream()
+                            .noneMatch(each -> each.id() == stopped && each.live()));
                     admin.unregisterBroker(node).all().get();
                 }
             }

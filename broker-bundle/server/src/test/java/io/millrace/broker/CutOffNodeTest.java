@@ -25,13 +25,21 @@ class CutOffNodeTest {
     private Path directory;
 
     private static MetadataRecord registered(int id, int port) {
-        return new MetadataRecord.NodeRegistered(id, id, new Uuid(2, id), List.of(new Address("PLAINTEXT", "127.0.0.1", port)), null, List.of(new Uuid(3, id)), Map.of());
+        return new MetadataRecord.NodeRegistered(
+                id,
+                id,
+                new Uuid(2, id),
+                List.of(new Address("PLAINTEXT", "127.0.0.1", port)),
+                null,
+                List.of(new Uuid(3, id)),
+                Map.of());
     }
 
     @Test
     void directsMetadataChangesToAnotherNode() throws Exception {
         // The other node's metadata is independent here. The test only checks that it gets the request.
-        try (CoordinatedBroker other = new CoordinatedBroker(Files.createDirectory(directory.resolve("other")), 0, Map.of())) {
+        try (CoordinatedBroker other =
+                new CoordinatedBroker(Files.createDirectory(directory.resolve("other")), 0, Map.of())) {
             Path data = Files.createDirectory(directory.resolve("cut-off"));
             List<MetadataRecord> records = new ArrayList<>();
             int port = other.listener.address().getPort();
@@ -40,11 +48,14 @@ class CutOffNodeTest {
                 records.add(new MetadataRecord.NodeFenced(id, false));
             }
             WrittenJournal.write(data.resolve("metadata"), records);
-            try (CoordinatedBroker cutOff = new CoordinatedBroker(data, 0, Map.of()); Admin admin = Admin.create(cutOff.client())) {
+            try (CoordinatedBroker cutOff = new CoordinatedBroker(data, 0, Map.of());
+                    Admin admin = Admin.create(cutOff.client())) {
                 assertThat(cutOff.metadata.controller()).isEqualTo(1);
                 cutOff.metadata.leadWhile(() -> false);
                 assertThat(cutOff.metadata.controller()).isEqualTo(2);
-                admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+                admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                        .all()
+                        .get();
                 assertThat(other.metadata.image().topic("orders")).isPresent();
                 assertThat(cutOff.metadata.image().topic("orders")).isEmpty();
             }

@@ -41,7 +41,8 @@ class DamagedReplicasTest {
 
     @Test
     void missingShortAndCorruptSegmentsAreRepairedFromAnotherReplica() throws Exception {
-        List<String> topics = List.of("first-missing", "middle-missing", "middle-short", "last-short", "flipped", "gone");
+        List<String> topics =
+                List.of("first-missing", "middle-missing", "middle-short", "last-short", "flipped", "gone");
         try (RestartableCluster cluster = new RestartableCluster(directory, 2, Map.of())) {
             List<String> values = List.of();
             for (String topic : topics) {
@@ -93,7 +94,10 @@ class DamagedReplicasTest {
 
             cluster.start(2, 3);
             cluster.awaitPartition("orders", partition -> ids(partition.elr()).equals(List.of(1)));
-            await(() -> cluster.node(3).shared().nodes().stream().filter(node -> node.live()).count() == 2);
+            await(() -> cluster.node(3).shared().nodes().stream()
+                            .filter(node -> node.live())
+                            .count()
+                    == 2);
             assertThat(leader(cluster.partition("orders"))).isEqualTo(-1);
             assertThat(cluster.node(3).shared().replication().awaited()).containsExactly(1);
 
@@ -145,7 +149,10 @@ class DamagedReplicasTest {
 
             cluster.assertValues("intact", intact);
             assertThat(leader(cluster.partition("orders"))).isEqualTo(-1);
-            assertThat(cluster.node(1).health().findings()).extracting(Finding::toString).singleElement().asString()
+            assertThat(cluster.node(1).health().findings())
+                    .extracting(Finding::toString)
+                    .singleElement()
+                    .asString()
                     .contains("orders-0", "millrace cluster elect --unclean");
             await(() -> cluster.node(1).shared().nodes().stream().allMatch(node -> node.live()));
             elect(cluster, ElectionType.UNCLEAN, "orders");
@@ -167,15 +174,24 @@ class DamagedReplicasTest {
             cluster.start(2);
             cluster.awaitInSync("orders");
 
-            assertThat(files(cluster.log(2, "orders"), ".truncated")).singleElement().satisfies(copy ->
-                    assertThat(Files.readString(copy, StandardCharsets.ISO_8859_1)).contains("given-up0", "given-up2"));
+            assertThat(files(cluster.log(2, "orders"), ".truncated"))
+                    .singleElement()
+                    .satisfies(copy -> assertThat(Files.readString(copy, StandardCharsets.ISO_8859_1))
+                            .contains("given-up0", "given-up2"));
         }
     }
 
     @Test
     void aRestartedLeaderServesWhatWasCommittedAndATombstoneWaitsForTheAbsentReplica() throws Exception {
-        Map<String, String> compacted = Map.of("cleanup.policy", "compact", "delete.retention.ms", "0", "segment.ms", "1",
-                "min.cleanable.dirty.ratio", "0");
+        Map<String, String> compacted = Map.of(
+                "cleanup.policy",
+                "compact",
+                "delete.retention.ms",
+                "0",
+                "segment.ms",
+                "1",
+                "min.cleanable.dirty.ratio",
+                "0");
         try (RestartableCluster cluster = new RestartableCluster(directory, 2, Map.of())) {
             cluster.create("orders", List.of(1, 2), Map.of("min.insync.replicas", "2"));
             cluster.create("table", List.of(1, 2), compacted);
@@ -237,7 +253,9 @@ class DamagedReplicasTest {
 
     private static void elect(RestartableCluster cluster, ElectionType type, String topic) throws Exception {
         try (Admin admin = cluster.admin()) {
-            admin.electLeaders(type, Set.of(new TopicPartition(topic, 0))).partitions().get();
+            admin.electLeaders(type, Set.of(new TopicPartition(topic, 0)))
+                    .partitions()
+                    .get();
         }
     }
 

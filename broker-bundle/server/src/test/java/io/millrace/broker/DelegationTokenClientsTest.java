@@ -32,13 +32,21 @@ class DelegationTokenClientsTest {
     private Path data;
 
     private BrokerServer start() {
-        return BrokerServer.start(BrokerConfig.with(data, Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "delegation.token.secret.key", "a secret")));
+        return BrokerServer.start(BrokerConfig.with(
+                data, Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "delegation.token.secret.key", "a secret")));
     }
 
     private static Admin client(BrokerServer broker, String name, String password, boolean byToken) {
-        return Admin.create(Map.of("bootstrap.servers", broker.advertised(), "security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "SCRAM-SHA-256", "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + name + "\" password=\"" + password + "\""
-                        + (byToken ? " tokenauth=\"true\"" : "") + ";"));
+        return Admin.create(Map.of(
+                "bootstrap.servers",
+                broker.advertised(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + name + "\" password=\""
+                        + password + "\"" + (byToken ? " tokenauth=\"true\"" : "") + ";"));
     }
 
     private static Admin client(BrokerServer broker, DelegationToken token) {
@@ -46,7 +54,9 @@ class DelegationTokenClientsTest {
     }
 
     private static List<DelegationToken> visibleTokens(Admin admin) throws Exception {
-        return admin.describeDelegationToken(new DescribeDelegationTokenOptions()).delegationTokens().get();
+        return admin.describeDelegationToken(new DescribeDelegationTokenOptions())
+                .delegationTokens()
+                .get();
     }
 
     @Test
@@ -57,32 +67,54 @@ class DelegationTokenClientsTest {
             broker.access().user("bob", "of-bob");
             broker.access().user("eve", "of-eve");
             try (Admin ann = client(broker, "ann", "of-ann", false)) {
-                token = ann.createDelegationToken(new CreateDelegationTokenOptions().renewers(List.of(BOB)).maxLifetimeMs(3_600_000)).delegationToken().get();
+                token = ann.createDelegationToken(new CreateDelegationTokenOptions()
+                                .renewers(List.of(BOB))
+                                .maxLifetimeMs(3_600_000))
+                        .delegationToken()
+                        .get();
                 assertThat(token.tokenInfo().owner()).isEqualTo(ANN);
-                assertThat(token.tokenInfo().maxTimestamp() - token.tokenInfo().issueTimestamp()).isEqualTo(3_600_000);
+                assertThat(token.tokenInfo().maxTimestamp() - token.tokenInfo().issueTimestamp())
+                        .isEqualTo(3_600_000);
                 assertThat(visibleTokens(ann)).containsExactly(token);
             }
         }
         try (BrokerServer broker = start()) {
             try (Admin delegate = client(broker, token)) {
                 assertThat(delegate.describeCluster().clusterId().get()).isEqualTo(broker.clusterId());
-                assertThatThrownBy(() -> delegate.createDelegationToken().delegationToken().get()).as("a token cannot create other tokens")
+                assertThatThrownBy(() -> delegate.createDelegationToken()
+                                .delegationToken()
+                                .get())
+                        .as("a token cannot create other tokens")
                         .hasCauseInstanceOf(UnsupportedByAuthenticationException.class);
             }
             try (Admin guess = client(broker, token.tokenInfo().tokenId(), "guessed", true)) {
-                assertThatThrownBy(() -> guess.describeCluster().clusterId().get()).hasCauseInstanceOf(SaslAuthenticationException.class);
+                assertThatThrownBy(() -> guess.describeCluster().clusterId().get())
+                        .hasCauseInstanceOf(SaslAuthenticationException.class);
             }
             try (Admin eve = client(broker, "eve", "of-eve", false)) {
                 assertThat(visibleTokens(eve)).isEmpty();
-                assertThatThrownBy(() -> eve.renewDelegationToken(token.hmac()).expiryTimestamp().get()).hasCauseInstanceOf(DelegationTokenOwnerMismatchException.class);
-                assertThatThrownBy(() -> eve.createDelegationToken(new CreateDelegationTokenOptions().owner(ANN)).delegationToken().get())
+                assertThatThrownBy(() -> eve.renewDelegationToken(token.hmac())
+                                .expiryTimestamp()
+                                .get())
+                        .hasCauseInstanceOf(DelegationTokenOwnerMismatchException.class);
+                assertThatThrownBy(() -> eve.createDelegationToken(new CreateDelegationTokenOptions().owner(ANN))
+                                .delegationToken()
+                                .get())
                         .hasCauseInstanceOf(DelegationTokenAuthorizationException.class);
             }
             try (Admin bob = client(broker, "bob", "of-bob", false)) {
-                long renewed = bob.renewDelegationToken(token.hmac(), new RenewDelegationTokenOptions().renewTimePeriodMs(60_000)).expiryTimestamp().get();
+                long renewed = bob.renewDelegationToken(
+                                token.hmac(), new RenewDelegationTokenOptions().renewTimePeriodMs(60_000))
+                        .expiryTimestamp()
+                        .get();
                 assertThat(renewed).isLessThan(token.tokenInfo().expiryTimestamp());
-                bob.expireDelegationToken(token.hmac(), new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1)).expiryTimestamp().get();
-                assertThatThrownBy(() -> bob.renewDelegationToken(token.hmac()).expiryTimestamp().get()).hasCauseInstanceOf(DelegationTokenNotFoundException.class);
+                bob.expireDelegationToken(token.hmac(), new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1))
+                        .expiryTimestamp()
+                        .get();
+                assertThatThrownBy(() -> bob.renewDelegationToken(token.hmac())
+                                .expiryTimestamp()
+                                .get())
+                        .hasCauseInstanceOf(DelegationTokenNotFoundException.class);
             }
             assertRejected(broker, token);
         }
@@ -90,7 +122,9 @@ class DelegationTokenClientsTest {
 
     private static void assertRejected(BrokerServer broker, DelegationToken token) {
         try (Admin admin = client(broker, token)) {
-            assertThatThrownBy(() -> admin.describeCluster().clusterId().get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(SaslAuthenticationException.class);
+            assertThatThrownBy(() -> admin.describeCluster().clusterId().get())
+                    .isInstanceOf(ExecutionException.class)
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
 

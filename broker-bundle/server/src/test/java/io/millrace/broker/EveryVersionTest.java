@@ -30,10 +30,13 @@ class EveryVersionTest {
     void everyRequestIsAnsweredInEveryVersionThatIsAdvertised() throws Exception {
         List<String> answered = new ArrayList<>();
         List<String> unanswered = new ArrayList<>();
-        try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listen", "127.0.0.1:0", "group.initial.rebalance.delay.ms", "0")))) {
+        try (BrokerServer broker = BrokerServer.start(
+                BrokerConfig.with(data, Map.of("listen", "127.0.0.1:0", "group.initial.rebalance.delay.ms", "0")))) {
             new TestClients(broker).createTopic("orders", 1, Map.of());
             ApiVersionsResponseData served = served(broker);
-            for (Row row : RequestPermissionsTest.rows().filter(candidate -> served.apiKeys().find(candidate.api().id) != null).toList()) {
+            for (Row row : RequestPermissionsTest.rows()
+                    .filter(candidate -> served.apiKeys().find(candidate.api().id) != null)
+                    .toList()) {
                 ApiVersion versions = served.apiKeys().find(row.api().id);
                 for (short version = versions.minVersion(); version <= versions.maxVersion(); version++) {
                     if (canBeSerialized(row, version)) {

@@ -29,19 +29,25 @@ class MissingDiskOfAClusterTest {
 
     @Test
     void theNodeReplicatesToItsRemainingDiskAndCatchesUpWhenTheOtherIsBack() throws Exception {
-        try (BrokerServer first = BrokerServer.start(BrokerConfig.with(directory.resolve("first"), Map.of("listen", "127.0.0.1:0")));
+        try (BrokerServer first = BrokerServer.start(
+                        BrokerConfig.with(directory.resolve("first"), Map.of("listen", "127.0.0.1:0")));
                 Admin admin = new TestClients(first).admin()) {
             List<String> missed;
             try (BrokerServer _ = second(first, "one", "two")) {
                 await(() -> admin.describeCluster().nodes().get().size() == 2);
-                admin.createTopics(List.of(new NewTopic("both", PARTITIONS, (short) 2),
-                        new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(2), 2, List.of(2), 3, List.of(2))))).all().get();
+                admin.createTopics(List.of(
+                                new NewTopic("both", PARTITIONS, (short) 2),
+                                new NewTopic(
+                                        "alone", Map.of(0, List.of(2), 1, List.of(2), 2, List.of(2), 3, List.of(2)))))
+                        .all()
+                        .get();
                 write(first, "both");
                 write(first, "alone");
                 await(() -> lagging(first).isEmpty());
                 missed = List.of(directory.resolve("two").toFile().list((_, name) -> name.startsWith("both-")));
                 assertThat(missed).hasSizeBetween(1, PARTITIONS - 1);
-                assertThat(directory.resolve("two").toFile().list((_, name) -> name.startsWith("alone-"))).isNotEmpty();
+                assertThat(directory.resolve("two").toFile().list((_, name) -> name.startsWith("alone-")))
+                        .isNotEmpty();
             }
             Files.move(directory.resolve("two"), directory.resolve("unmounted"));
             try (BrokerServer _ = second(first, "one")) {
@@ -53,20 +59,31 @@ class MissingDiskOfAClusterTest {
             try (BrokerServer _ = second(first, "one", "two")) {
                 await(() -> lagging(first).isEmpty());
                 for (int index = 0; index < PARTITIONS; index++) {
-                    assertThat(new TestClients(first).read(new TopicPartition("alone", index), 0, 1)).hasSize(1);
-                    assertThat(new TestClients(first).read(new TopicPartition("both", index), 0, 2)).hasSize(2);
+                    assertThat(new TestClients(first).read(new TopicPartition("alone", index), 0, 1))
+                            .hasSize(1);
+                    assertThat(new TestClients(first).read(new TopicPartition("both", index), 0, 2))
+                            .hasSize(2);
                 }
             }
         }
     }
 
     private BrokerServer second(BrokerServer first, String... disks) {
-        String dirs = String.join(",", List.of(disks).stream().map(disk -> directory.resolve(disk).toString()).toList());
-        return BrokerServer.start(BrokerConfig.with(directory.resolve("second"), Map.of("listen", "127.0.0.1:0", "cluster.join", first.advertised(), "log.dirs", dirs)));
+        String dirs = String.join(
+                ",",
+                List.of(disks).stream()
+                        .map(disk -> directory.resolve(disk).toString())
+                        .toList());
+        return BrokerServer.start(BrokerConfig.with(
+                directory.resolve("second"),
+                Map.of("listen", "127.0.0.1:0", "cluster.join", first.advertised(), "log.dirs", dirs)));
     }
 
     private static List<String> lagging(BrokerServer node) {
-        return node.shared().lagging(Integer.MAX_VALUE).stream().filter(partition -> partition.topic().equals("both")).map(MissingDiskOfAClusterTest::name).toList();
+        return node.shared().lagging(Integer.MAX_VALUE).stream()
+                .filter(partition -> partition.topic().equals("both"))
+                .map(MissingDiskOfAClusterTest::name)
+                .toList();
     }
 
     private static String name(Lagging partition) {

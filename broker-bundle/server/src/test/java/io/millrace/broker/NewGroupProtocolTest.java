@@ -24,15 +24,23 @@ class NewGroupProtocolTest {
         try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listen", "127.0.0.1:0")));
                 WireClient wire = new WireClient(broker.advertised());
                 KafkaConsumer<String, String> java = new KafkaConsumer<>(
-                        Map.of("bootstrap.servers", broker.advertised(), "group.id", "billing", "group.protocol", "consumer"),
-                        new StringDeserializer(), new StringDeserializer())) {
+                        Map.of(
+                                "bootstrap.servers",
+                                broker.advertised(),
+                                "group.id",
+                                "billing",
+                                "group.protocol",
+                                "consumer"),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
             // The only error after which librdkafka gives up.
             ConsumerGroupHeartbeatResponseData response = (ConsumerGroupHeartbeatResponseData) wire.call(
                     ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, new ConsumerGroupHeartbeatRequestData().setGroupId("billing"));
             assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
 
             java.subscribe(List.of("orders"));
-            assertThatThrownBy(() -> java.poll(Duration.ofMinutes(1))).isInstanceOf(UnsupportedVersionException.class)
+            assertThatThrownBy(() -> java.poll(Duration.ofMinutes(1)))
+                    .isInstanceOf(UnsupportedVersionException.class)
                     .hasMessageContaining("Set group.protocol=classic");
         }
     }

@@ -53,8 +53,17 @@ class OAuthSettingsTest {
         key = key("first");
         defaults = new HashMap<>(new TestCertificateAuthority(directory).sign("node", "Millrace node"));
         Path jwks = Files.writeString(directory.resolve("jwks.json"), new JsonWebKeySet(key).toJson());
-        defaults.putAll(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "sasl.enabled.mechanisms", "OAUTHBEARER",
-                "sasl.oauthbearer.jwks.endpoint.url", jwks.toUri().toString(), AUDIENCE, "millrace", ISSUER, "provider"));
+        defaults.putAll(Map.of(
+                "listeners",
+                "SASL_SSL://127.0.0.1:0",
+                "sasl.enabled.mechanisms",
+                "OAUTHBEARER",
+                "sasl.oauthbearer.jwks.endpoint.url",
+                jwks.toUri().toString(),
+                AUDIENCE,
+                "millrace",
+                ISSUER,
+                "provider"));
     }
 
     @AfterEach
@@ -67,7 +76,9 @@ class OAuthSettingsTest {
         String token = token(claims -> claims.setAudience("others"));
         assertThat(tokens(Map.of()).principal(token)).isEmpty();
         assertThatThrownBy(() -> tokens(Map.of(AUDIENCE, ""))).hasMessageContaining("audience");
-        assertThat(tokens(Map.of(AUDIENCE, "", "sasl.oauthbearer.allow.unverified.audience", "true")).principal(token)).isPresent();
+        assertThat(tokens(Map.of(AUDIENCE, "", "sasl.oauthbearer.allow.unverified.audience", "true"))
+                        .principal(token))
+                .isPresent();
     }
 
     @Test
@@ -75,44 +86,55 @@ class OAuthSettingsTest {
         String token = token(claims -> claims.setIssuer("others"));
         assertThat(tokens(Map.of()).principal(token)).isEmpty();
         assertThatThrownBy(() -> tokens(Map.of(ISSUER, ""))).hasMessageContaining("issuer");
-        assertThat(tokens(Map.of(ISSUER, "", "sasl.oauthbearer.allow.unverified.issuer", "true")).principal(token)).isPresent();
+        assertThat(tokens(Map.of(ISSUER, "", "sasl.oauthbearer.allow.unverified.issuer", "true"))
+                        .principal(token))
+                .isPresent();
     }
 
     @Test
     void anExpiredTokenIsAcceptedWithinTheClockSkew() throws Exception {
         String token = token(claims -> claims.setExpirationTimeMinutesInTheFuture(-5));
         assertThat(tokens(Map.of()).principal(token)).isEmpty();
-        assertThat(tokens(Map.of("sasl.oauthbearer.clock.skew.seconds", "3600")).principal(token)).isPresent();
+        assertThat(tokens(Map.of("sasl.oauthbearer.clock.skew.seconds", "3600")).principal(token))
+                .isPresent();
     }
 
     @Test
     void theUserComesFromTheConfiguredClaim() throws Exception {
         String token = token(claims -> claims.setStringClaim("login", "bob"));
-        assertThat(tokens(Map.of("sasl.oauthbearer.sub.claim.name", "login")).principal(token)).map(KafkaPrincipal::getName).contains("bob");
+        assertThat(tokens(Map.of("sasl.oauthbearer.sub.claim.name", "login")).principal(token))
+                .map(KafkaPrincipal::getName)
+                .contains("bob");
     }
 
     @Test
     void theConfiguredScopeClaimMustBeWellFormed() throws Exception {
         String token = token(claims -> claims.setStringListClaim("roles", "twice", "twice"));
         assertThat(tokens(Map.of()).principal(token)).isPresent();
-        assertThat(tokens(Map.of("sasl.oauthbearer.scope.claim.name", "roles")).principal(token)).isEmpty();
+        assertThat(tokens(Map.of("sasl.oauthbearer.scope.claim.name", "roles")).principal(token))
+                .isEmpty();
     }
 
     @Test
     void aKeyThatTheProviderWithdrewIsRejectedAfterTheNextRefresh() throws Exception {
         AtomicReference<RsaJsonWebKey> published = new AtomicReference<>(key);
         // Never stopped: the validator polls it until the JVM exits, and must not reach the next user of the port.
-        HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
-            try (exchange) {
-                byte[] keys = new JsonWebKeySet(published.get()).toJson().getBytes(UTF_8);
-                exchange.sendResponseHeaders(200, keys.length);
-                exchange.getResponseBody().write(keys);
-            }
-        });
+        HttpServer provider =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
+                    try (exchange) {
+                        byte[] keys =
+                                new JsonWebKeySet(published.get()).toJson().getBytes(UTF_8);
+                        exchange.sendResponseHeaders(200, keys.length);
+                        exchange.getResponseBody().write(keys);
+                    }
+                });
         Thread.ofVirtual().start(provider::start).join();
-        OAuthTokens tokens = tokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", "http://127.0.0.1:" + provider.getAddress().getPort() + "/",
-                "sasl.oauthbearer.jwks.endpoint.refresh.ms", "1000"));
-        String token = token(_ -> { });
+        OAuthTokens tokens = tokens(Map.of(
+                "sasl.oauthbearer.jwks.endpoint.url",
+                "http://127.0.0.1:" + provider.getAddress().getPort() + "/",
+                "sasl.oauthbearer.jwks.endpoint.refresh.ms",
+                "1000"));
+        String token = token(_ -> {});
         assertThat(tokens.principal(token)).isPresent();
 
         published.set(key("second"));
@@ -126,7 +148,9 @@ class OAuthSettingsTest {
         Map<String, String> settings = new HashMap<>(defaults);
         settings.putAll(overrides);
         BrokerConfig config = BrokerConfig.with(directory, settings);
-        return new Security(config, ClientListener.all(config), () -> null).oauthTokens().orElseThrow();
+        return new Security(config, ClientListener.all(config), () -> null)
+                .oauthTokens()
+                .orElseThrow();
     }
 
     private static RsaJsonWebKey key(String id) throws Exception {

@@ -34,20 +34,31 @@ class PlatformTopicsTest {
             clients.createTopic("connect-orders", 1, Map.of());
             try (Admin admin = clients.admin()) {
                 assertThat(admin.listTopics().names().get()).containsExactly("connect-orders");
-                assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get()).contains(CONFIGS);
-                TopicDescription topic = admin.describeTopics(List.of(CONFIGS)).allTopicNames().get().get(CONFIGS);
+                assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true))
+                                .names()
+                                .get())
+                        .contains(CONFIGS);
+                TopicDescription topic = admin.describeTopics(List.of(CONFIGS))
+                        .allTopicNames()
+                        .get()
+                        .get(CONFIGS);
                 assertThat(topic.isInternal()).isTrue();
 
-                for (TopicCollection named : List.of(TopicCollection.ofTopicNames(List.of(CONFIGS)),
+                for (TopicCollection named : List.of(
+                        TopicCollection.ofTopicNames(List.of(CONFIGS)),
                         TopicCollection.ofTopicIds(List.of(topic.topicId())))) {
-                    assertThatThrownBy(admin.deleteTopics(named).all()::get).cause()
-                            .isInstanceOf(InvalidTopicException.class).hasMessageContaining("state of connectors");
+                    assertThatThrownBy(admin.deleteTopics(named).all()::get)
+                            .cause()
+                            .isInstanceOf(InvalidTopicException.class)
+                            .hasMessageContaining("state of connectors");
                 }
                 for (OpType change : List.of(OpType.SET, OpType.APPEND, OpType.DELETE)) {
-                    assertThatThrownBy(alter(admin, CONFIGS, change, POLICY, "delete")::get).cause()
+                    assertThatThrownBy(alter(admin, CONFIGS, change, POLICY, "delete")::get)
+                            .cause()
                             .isInstanceOf(PolicyViolationException.class);
                 }
-                alter(admin, CONFIGS, OpType.SET, "max.message.bytes", "2000000").get();
+                alter(admin, CONFIGS, OpType.SET, "max.message.bytes", "2000000")
+                        .get();
                 // A topic that lost its compaction under an earlier release can be repaired.
                 alter(admin, "connect-offsets", OpType.SET, POLICY, "compact").get();
             }
@@ -55,7 +66,9 @@ class PlatformTopicsTest {
     }
 
     private static KafkaFuture<Void> alter(Admin admin, String topic, OpType change, String key, String value) {
-        return admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                List.of(new AlterConfigOp(new ConfigEntry(key, value), change)))).all();
+        return admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                        List.of(new AlterConfigOp(new ConfigEntry(key, value), change))))
+                .all();
     }
 }

@@ -67,7 +67,8 @@ class ReplicationSettingsTest {
         "1, leader.replication.throttled.rate, leader.replication.throttled.replicas",
         "2, follower.replication.throttled.rate, follower.replication.throttled.replicas"
     })
-    void aRateInANodesFileThrottlesTheListedReplicasUnlessADynamicOneOverridesIt(int node, String rate, String replicas) throws Exception {
+    void aRateInANodesFileThrottlesTheListedReplicasUnlessADynamicOneOverridesIt(int node, String rate, String replicas)
+            throws Exception {
         startCluster(id -> id == node ? Map.of(rate, "1") : Map.of());
         reassign("throttled", Map.of(replicas, "0:" + node));
         assertThrottled("throttled", "unlisted-1");
@@ -88,7 +89,8 @@ class ReplicationSettingsTest {
         await(() -> partition("orders").isr().size() == 1);
         assertThat(isAcknowledged("orders")).isTrue();
 
-        assertThatThrownBy(() -> set(ConfigResource.Type.BROKER, "1", key, "2")).hasMessageContaining("cannot be set for one node");
+        assertThatThrownBy(() -> set(ConfigResource.Type.BROKER, "1", key, "2"))
+                .hasMessageContaining("cannot be set for one node");
         set(ConfigResource.Type.BROKER, "", key, "2");
         await(() -> !isAcknowledged("orders"));
         set(ConfigResource.Type.TOPIC, "orders", key, "1");
@@ -104,7 +106,8 @@ class ReplicationSettingsTest {
         create("by-topic", List.of(2, 3), Map.of(key, "true"));
         create("by-file", List.of(2, 3), Map.of());
         nodes.remove(3).close();
-        await(() -> partition("by-topic").isr().size() == 1 && partition("by-file").isr().size() == 1);
+        await(() -> partition("by-topic").isr().size() == 1
+                && partition("by-file").isr().size() == 1);
         nodes.remove(2).close();
         start(3, file);
 
@@ -124,7 +127,11 @@ class ReplicationSettingsTest {
         }
         admin = new TestClients(nodes.get(1)).admin();
         await(() -> admin.describeMetadataQuorum().quorumInfo().get().voters().size() == 3
-                && nodes.values().stream().allMatch(node -> node.shared().nodes().stream().filter(ClusterNode::live).count() == 3));
+                && nodes.values().stream()
+                        .allMatch(node -> node.shared().nodes().stream()
+                                        .filter(ClusterNode::live)
+                                        .count()
+                                == 3));
     }
 
     private void start(int id, Map<String, String> file) {
@@ -134,7 +141,9 @@ class ReplicationSettingsTest {
     }
 
     private void create(String topic, List<Integer> replicas, Map<String, String> config) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)).configs(config))).all().get();
+        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)).configs(config)))
+                .all()
+                .get();
         await(() -> nodes.values().stream().allMatch(node -> node.topicId(topic).isPresent()));
     }
 
@@ -146,7 +155,10 @@ class ReplicationSettingsTest {
                 producer.send(new ProducerRecord<>(topic, "x".repeat(600_000))).get();
             }
         }
-        admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), Optional.of(new NewPartitionReassignment(List.of(1, 2))))).all().get();
+        admin.alterPartitionReassignments(
+                        Map.of(new TopicPartition(topic, 0), Optional.of(new NewPartitionReassignment(List.of(1, 2)))))
+                .all()
+                .get();
     }
 
     /** Checks that an unthrottled topic of the same size, whose reassignment starts later, finishes first. */
@@ -159,14 +171,21 @@ class ReplicationSettingsTest {
 
     private long replicated(String topic) throws IOException {
         try (WireClient wire = new WireClient(nodes.get(2).advertised())) {
-            FetchRequestData request = new FetchRequestData().setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID)
+            FetchRequestData request = new FetchRequestData()
+                    .setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID)
                     .setTopics(List.of(new FetchTopic().setTopic(topic).setPartitions(List.of(new FetchPartition()))));
-            return ((FetchResponseData) wire.call(ApiKeys.FETCH, 12, request)).responses().getFirst().partitions().getFirst().highWatermark();
+            return ((FetchResponseData) wire.call(ApiKeys.FETCH, 12, request))
+                    .responses()
+                    .getFirst()
+                    .partitions()
+                    .getFirst()
+                    .highWatermark();
         }
     }
 
     private boolean isAcknowledged(String topic) throws InterruptedException {
-        try (KafkaProducer<String, String> producer = new TestClients(nodes.get(1)).producer("enable.idempotence", "false", "retries", "0")) {
+        try (KafkaProducer<String, String> producer =
+                new TestClients(nodes.get(1)).producer("enable.idempotence", "false", "retries", "0")) {
             producer.send(new ProducerRecord<>(topic, "value")).get();
             return true;
         } catch (ExecutionException rejected) {
@@ -176,7 +195,12 @@ class ReplicationSettingsTest {
     }
 
     private TopicPartitionInfo partition(String topic) throws Exception {
-        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().getFirst();
+        return admin.describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .get(topic)
+                .partitions()
+                .getFirst();
     }
 
     private int leader(String topic) throws Exception {
@@ -186,8 +210,11 @@ class ReplicationSettingsTest {
 
     /** @param value null removes the setting */
     private void set(ConfigResource.Type type, String name, String key, String value) throws Exception {
-        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value), value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change))).all().get();
+        AlterConfigOp change = new AlterConfigOp(
+                new ConfigEntry(key, value), value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change)))
+                .all()
+                .get();
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {

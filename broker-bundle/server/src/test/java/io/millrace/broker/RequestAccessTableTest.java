@@ -27,13 +27,15 @@ class RequestAccessTableTest {
     private static final Set<ApiKeys> BEFORE_AUTHENTICATION =
             EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
     /** The permissions that {@code user add --read orders} grants, and the Describe that they imply. */
-    private static final Predicate<String> READER_PERMISSIONS = permission -> permission.matches("(READ|DESCRIBE) (TOPIC orders|GROUP .*)");
+    private static final Predicate<String> READER_PERMISSIONS =
+            permission -> permission.matches("(READ|DESCRIBE) (TOPIC orders|GROUP .*)");
 
     enum Setting {
         DEFAULT(Map.of(), _ -> false),
         NO_AUTHORIZER(Map.of("authorizer.class.name", ""), _ -> true),
         /** Only the reader's resources have ACLs. */
-        ALLOW_IF_NO_ACL(Map.of("allow.everyone.if.no.acl.found", "true"),
+        ALLOW_IF_NO_ACL(
+                Map.of("allow.everyone.if.no.acl.found", "true"),
                 permission -> !permission.matches("\\w+ (TOPIC orders|GROUP .*)"));
 
         private final Map<String, String> values;
@@ -51,10 +53,16 @@ class RequestAccessTableTest {
         List<String> violations = new ArrayList<>();
         try (BrokerServer broker = RequestPermissionsTest.start(data, setting.values)) {
             if (setting != Setting.NO_AUTHORIZER) {
-                broker.access().allow("reader", List.of(new Wish("READ", "TOPIC", "orders"), new Wish("READ", "GROUP", "*")));
+                broker.access()
+                        .allow("reader", List.of(new Wish("READ", "TOPIC", "orders"), new Wish("READ", "GROUP", "*")));
             }
-            Map<String, Predicate<String>> users = Map.of("User:nobody", setting.grantedToAll,
-                    "User:reader", setting.grantedToAll.or(READER_PERMISSIONS), "User:root", _ -> true);
+            Map<String, Predicate<String>> users = Map.of(
+                    "User:nobody",
+                    setting.grantedToAll,
+                    "User:reader",
+                    setting.grantedToAll.or(READER_PERMISSIONS),
+                    "User:root",
+                    _ -> true);
             for (Row row : RequestPermissionsTest.rows().toList()) {
                 if (!BEFORE_AUTHENTICATION.contains(row.api()) && isServedUnauthenticated(broker, row)) {
                     violations.add(row + " is served without authentication");

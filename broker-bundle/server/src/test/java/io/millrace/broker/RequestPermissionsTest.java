@@ -92,6 +92,7 @@ class RequestPermissionsTest {
 
     /** Kafka's authorization errors: for a topic, a group, the cluster, a transactional id and a delegation token. */
     private static final Pattern AUTHORIZATION_ERROR = Pattern.compile("errorCode=(29|30|31|53|65)\\b");
+
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
     private static final String ID = "payments-1";
@@ -111,6 +112,7 @@ class RequestPermissionsTest {
 
     @TempDir
     private static Path data;
+
     private static BrokerServer broker;
 
     @BeforeAll
@@ -121,7 +123,13 @@ class RequestPermissionsTest {
     /** Starts a broker with the topic, the group, the transactional id and the token that the rows refer to. */
     static BrokerServer start(Path directory, Map<String, String> extraSettings) throws IOException {
         Map<String, String> settings = new HashMap<>(extraSettings);
-        settings.putAll(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:root", "delegation.token.secret.key", "secret"));
+        settings.putAll(Map.of(
+                "listeners",
+                "SASL_PLAINTEXT://127.0.0.1:0",
+                "super.users",
+                "User:root",
+                "delegation.token.secret.key",
+                "secret"));
         BrokerServer started = BrokerServer.start(BrokerConfig.with(directory, settings));
         try (WireClient root = connectAs(started, "User:root")) {
             root.call(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_TOPICS.latestVersion(), createTopics(TOPIC));
@@ -144,8 +152,11 @@ class RequestPermissionsTest {
         assertThat(secret.find()).isTrue();
         WireClient client = new WireClient(settings.get("bootstrap.servers"));
         client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-        ApiMessage response = client.call(ApiKeys.SASL_AUTHENTICATE, 2, new SaslAuthenticateRequestData()
-                .setAuthBytes(("\0" + principal + "\0" + secret.group(1)).getBytes(StandardCharsets.UTF_8)));
+        ApiMessage response = client.call(
+                ApiKeys.SASL_AUTHENTICATE,
+                2,
+                new SaslAuthenticateRequestData()
+                        .setAuthBytes(("\0" + principal + "\0" + secret.group(1)).getBytes(StandardCharsets.UTF_8)));
         assertThat(response.toString()).contains("errorCode=0");
         return client;
     }
@@ -160,91 +171,277 @@ class RequestPermissionsTest {
 
     static Stream<Row> rows() {
         return Stream.of(
-                row(ApiKeys.API_VERSIONS, new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1")),
+                row(
+                        ApiKeys.API_VERSIONS,
+                        new ApiVersionsRequestData()
+                                .setClientSoftwareName("test")
+                                .setClientSoftwareVersion("1")),
                 row(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN")),
                 row(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData()),
                 row(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatRequestData().setGroupId(GROUP)),
                 row(ApiKeys.PRODUCE, produce(), "WRITE TOPIC " + TOPIC),
                 row(ApiKeys.FETCH, fetch(), "READ TOPIC " + TOPIC),
-                row(ApiKeys.LIST_OFFSETS, new ListOffsetsRequestData().setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic().setName(TOPIC)
-                        .setPartitions(List.of(new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(-1))))), "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.LIST_OFFSETS,
+                        new ListOffsetsRequestData()
+                                .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
+                                        .setName(TOPIC)
+                                        .setPartitions(List.of(
+                                                new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(-1))))),
+                        "DESCRIBE TOPIC " + TOPIC),
                 row(ApiKeys.OFFSET_FOR_LEADER_EPOCH, offsetForLeaderEpoch(), "DESCRIBE TOPIC " + TOPIC),
-                row(ApiKeys.METADATA, new MetadataRequestData().setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(TOPIC))), "DESCRIBE TOPIC " + TOPIC),
-                filteredRow("name='" + TOPIC + "'", ApiKeys.METADATA, new MetadataRequestData().setTopics(null), "DESCRIBE TOPIC " + TOPIC),
-                row(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsRequestData().setTopics(List.of(new DescribeTopicPartitionsRequestData.TopicRequest()
-                        .setName(TOPIC))), "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.METADATA,
+                        new MetadataRequestData()
+                                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(TOPIC))),
+                        "DESCRIBE TOPIC " + TOPIC),
+                filteredRow(
+                        "name='" + TOPIC + "'",
+                        ApiKeys.METADATA,
+                        new MetadataRequestData().setTopics(null),
+                        "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+                        new DescribeTopicPartitionsRequestData()
+                                .setTopics(
+                                        List.of(new DescribeTopicPartitionsRequestData.TopicRequest().setName(TOPIC))),
+                        "DESCRIBE TOPIC " + TOPIC),
                 row(ApiKeys.CREATE_TOPICS, createTopics("made-" + TOPIC), "CREATE TOPIC made-" + TOPIC),
                 row(ApiKeys.CREATE_TOPICS, createTopics("made-too"), "CREATE CLUSTER kafka-cluster"),
-                row(ApiKeys.DELETE_TOPICS, new DeleteTopicsRequestData().setTimeoutMs(1000).setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName("absent"))),
+                row(
+                        ApiKeys.DELETE_TOPICS,
+                        new DeleteTopicsRequestData()
+                                .setTimeoutMs(1000)
+                                .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName("absent"))),
                         "DELETE TOPIC absent"),
                 row(ApiKeys.CREATE_PARTITIONS, createPartitions(), "ALTER TOPIC " + TOPIC),
-                row(ApiKeys.DELETE_RECORDS, new DeleteRecordsRequestData().setTimeoutMs(1000).setTopics(List.of(new DeleteRecordsRequestData.DeleteRecordsTopic().setName(TOPIC)
-                        .setPartitions(List.of(new DeleteRecordsRequestData.DeleteRecordsPartition())))), "DELETE TOPIC " + TOPIC),
-                row(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersRequestData().setTopics(new DescribeProducersRequestData.TopicRequestCollection(List.of(
-                        new DescribeProducersRequestData.TopicRequest().setName(TOPIC).setPartitionIndexes(List.of(0))).iterator())), "READ TOPIC " + TOPIC),
-                row(ApiKeys.FIND_COORDINATOR, new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP)), "DESCRIBE GROUP " + GROUP),
-                row(ApiKeys.FIND_COORDINATOR, new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(List.of(ID)), "DESCRIBE TRANSACTIONAL_ID " + ID),
-                row(ApiKeys.JOIN_GROUP, new JoinGroupRequestData().setGroupId(GROUP).setProtocolType("consumer").setSessionTimeoutMs(10_000).setRebalanceTimeoutMs(10_000),
+                row(
+                        ApiKeys.DELETE_RECORDS,
+                        new DeleteRecordsRequestData()
+                                .setTimeoutMs(1000)
+                                .setTopics(List.of(new DeleteRecordsRequestData.DeleteRecordsTopic()
+                                        .setName(TOPIC)
+                                        .setPartitions(
+                                                List.of(new DeleteRecordsRequestData.DeleteRecordsPartition())))),
+                        "DELETE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.DESCRIBE_PRODUCERS,
+                        new DescribeProducersRequestData()
+                                .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                                        List.of(new DescribeProducersRequestData.TopicRequest()
+                                                        .setName(TOPIC)
+                                                        .setPartitionIndexes(List.of(0)))
+                                                .iterator())),
+                        "READ TOPIC " + TOPIC),
+                row(
+                        ApiKeys.FIND_COORDINATOR,
+                        new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP)),
+                        "DESCRIBE GROUP " + GROUP),
+                row(
+                        ApiKeys.FIND_COORDINATOR,
+                        new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(List.of(ID)),
+                        "DESCRIBE TRANSACTIONAL_ID " + ID),
+                row(
+                        ApiKeys.JOIN_GROUP,
+                        new JoinGroupRequestData()
+                                .setGroupId(GROUP)
+                                .setProtocolType("consumer")
+                                .setSessionTimeoutMs(10_000)
+                                .setRebalanceTimeoutMs(10_000),
                         "READ GROUP " + GROUP),
-                row(ApiKeys.SYNC_GROUP, new SyncGroupRequestData().setGroupId(GROUP).setMemberId("m"), "READ GROUP " + GROUP),
-                row(ApiKeys.HEARTBEAT, new HeartbeatRequestData().setGroupId(GROUP).setMemberId("m"), "READ GROUP " + GROUP),
-                row(ApiKeys.LEAVE_GROUP, new LeaveGroupRequestData().setGroupId(GROUP).setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId("m"))),
+                row(
+                        ApiKeys.SYNC_GROUP,
+                        new SyncGroupRequestData().setGroupId(GROUP).setMemberId("m"),
+                        "READ GROUP " + GROUP),
+                row(
+                        ApiKeys.HEARTBEAT,
+                        new HeartbeatRequestData().setGroupId(GROUP).setMemberId("m"),
+                        "READ GROUP " + GROUP),
+                row(
+                        ApiKeys.LEAVE_GROUP,
+                        new LeaveGroupRequestData()
+                                .setGroupId(GROUP)
+                                .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId("m"))),
                         "READ GROUP " + GROUP),
                 row(ApiKeys.OFFSET_COMMIT, offsetCommit(), "READ GROUP " + GROUP, "READ TOPIC " + TOPIC),
-                row(ApiKeys.OFFSET_FETCH, new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(null))),
+                row(
+                        ApiKeys.OFFSET_FETCH,
+                        new OffsetFetchRequestData()
+                                .setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup()
+                                        .setGroupId(GROUP)
+                                        .setTopics(null))),
                         "DESCRIBE GROUP " + GROUP),
                 row(ApiKeys.OFFSET_DELETE, offsetDelete(), "DELETE GROUP " + GROUP, "READ TOPIC " + TOPIC),
-                row(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsRequestData().setGroups(List.of(GROUP)), "DESCRIBE GROUP " + GROUP),
-                filteredRow("groupId='" + GROUP + "'", ApiKeys.LIST_GROUPS, new ListGroupsRequestData(), "DESCRIBE GROUP " + GROUP),
-                row(ApiKeys.DELETE_GROUPS, new DeleteGroupsRequestData().setGroupsNames(List.of("absent")), "DELETE GROUP absent"),
+                row(
+                        ApiKeys.DESCRIBE_GROUPS,
+                        new DescribeGroupsRequestData().setGroups(List.of(GROUP)),
+                        "DESCRIBE GROUP " + GROUP),
+                filteredRow(
+                        "groupId='" + GROUP + "'",
+                        ApiKeys.LIST_GROUPS,
+                        new ListGroupsRequestData(),
+                        "DESCRIBE GROUP " + GROUP),
+                row(
+                        ApiKeys.DELETE_GROUPS,
+                        new DeleteGroupsRequestData().setGroupsNames(List.of("absent")),
+                        "DELETE GROUP absent"),
                 row(ApiKeys.INIT_PRODUCER_ID, initProducerId(ID), "WRITE TRANSACTIONAL_ID " + ID),
                 row(ApiKeys.INIT_PRODUCER_ID, initProducerId(null), "IDEMPOTENT_WRITE CLUSTER kafka-cluster"),
                 row(ApiKeys.INIT_PRODUCER_ID, initProducerId(null), "WRITE TOPIC other"),
                 row(ApiKeys.ADD_PARTITIONS_TO_TXN, addPartitionsToTxn(), "CLUSTER_ACTION CLUSTER kafka-cluster"),
-                row(ApiKeys.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnRequestData().setTransactionalId(ID).setGroupId(GROUP), "WRITE TRANSACTIONAL_ID " + ID, "READ GROUP " + GROUP),
-                row(ApiKeys.TXN_OFFSET_COMMIT, txnOffsetCommit(), "WRITE TRANSACTIONAL_ID " + ID, "READ GROUP " + GROUP, "READ TOPIC " + TOPIC),
+                row(
+                        ApiKeys.ADD_OFFSETS_TO_TXN,
+                        new AddOffsetsToTxnRequestData().setTransactionalId(ID).setGroupId(GROUP),
+                        "WRITE TRANSACTIONAL_ID " + ID,
+                        "READ GROUP " + GROUP),
+                row(
+                        ApiKeys.TXN_OFFSET_COMMIT,
+                        txnOffsetCommit(),
+                        "WRITE TRANSACTIONAL_ID " + ID,
+                        "READ GROUP " + GROUP,
+                        "READ TOPIC " + TOPIC),
                 row(ApiKeys.END_TXN, new EndTxnRequestData().setTransactionalId(ID), "WRITE TRANSACTIONAL_ID " + ID),
                 row(ApiKeys.WRITE_TXN_MARKERS, writeTxnMarkers(), "ALTER CLUSTER kafka-cluster"),
                 row(ApiKeys.WRITE_TXN_MARKERS, writeTxnMarkers(), "CLUSTER_ACTION CLUSTER kafka-cluster"),
-                row(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID)), "DESCRIBE TRANSACTIONAL_ID " + ID),
-                filteredRow("transactionalId='" + ID + "'", ApiKeys.LIST_TRANSACTIONS, new ListTransactionsRequestData(), "DESCRIBE TRANSACTIONAL_ID " + ID),
+                row(
+                        ApiKeys.DESCRIBE_TRANSACTIONS,
+                        new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID)),
+                        "DESCRIBE TRANSACTIONAL_ID " + ID),
+                filteredRow(
+                        "transactionalId='" + ID + "'",
+                        ApiKeys.LIST_TRANSACTIONS,
+                        new ListTransactionsRequestData(),
+                        "DESCRIBE TRANSACTIONAL_ID " + ID),
                 row(ApiKeys.DESCRIBE_CONFIGS, describeConfigs(2, TOPIC), "DESCRIBE_CONFIGS TOPIC " + TOPIC),
                 row(ApiKeys.DESCRIBE_CONFIGS, describeConfigs(4, "1"), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
-                row(ApiKeys.ALTER_CONFIGS, new AlterConfigsRequestData().setValidateOnly(true).setResources(new AlterConfigsRequestData.AlterConfigsResourceCollection(List.of(
-                        new AlterConfigsRequestData.AlterConfigsResource().setResourceType((byte) 2).setResourceName(TOPIC)).iterator())), "ALTER_CONFIGS TOPIC " + TOPIC),
-                row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, incrementalAlterConfigs(2, TOPIC), "ALTER_CONFIGS TOPIC " + TOPIC),
-                row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, incrementalAlterConfigs(4, "1"), "ALTER_CONFIGS CLUSTER kafka-cluster"),
-                row(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesRequestData(), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
-                row(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasRequestData(), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
-                row(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasRequestData().setValidateOnly(true).setEntries(List.of(new AlterClientQuotasRequestData.EntryData()
-                        .setEntity(List.of(new AlterClientQuotasRequestData.EntityData().setEntityType("user").setEntityName("ann"))))), "ALTER_CONFIGS CLUSTER kafka-cluster"),
-                filteredRow("clusterAuthorizedOperations=256", ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true),
+                row(
+                        ApiKeys.ALTER_CONFIGS,
+                        new AlterConfigsRequestData()
+                                .setValidateOnly(true)
+                                .setResources(new AlterConfigsRequestData.AlterConfigsResourceCollection(
+                                        List.of(new AlterConfigsRequestData.AlterConfigsResource()
+                                                        .setResourceType((byte) 2)
+                                                        .setResourceName(TOPIC))
+                                                .iterator())),
+                        "ALTER_CONFIGS TOPIC " + TOPIC),
+                row(
+                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                        incrementalAlterConfigs(2, TOPIC),
+                        "ALTER_CONFIGS TOPIC " + TOPIC),
+                row(
+                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                        incrementalAlterConfigs(4, "1"),
+                        "ALTER_CONFIGS CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.LIST_CONFIG_RESOURCES,
+                        new ListConfigResourcesRequestData(),
+                        "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+                        new DescribeClientQuotasRequestData(),
+                        "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.ALTER_CLIENT_QUOTAS,
+                        new AlterClientQuotasRequestData()
+                                .setValidateOnly(true)
+                                .setEntries(List.of(new AlterClientQuotasRequestData.EntryData()
+                                        .setEntity(List.of(new AlterClientQuotasRequestData.EntityData()
+                                                .setEntityType("user")
+                                                .setEntityName("ann"))))),
+                        "ALTER_CONFIGS CLUSTER kafka-cluster"),
+                filteredRow(
+                        "clusterAuthorizedOperations=256",
+                        ApiKeys.DESCRIBE_CLUSTER,
+                        new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true),
                         "DESCRIBE CLUSTER kafka-cluster"),
-                row(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsRequestData().setTopics(null), "DESCRIBE CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        new DescribeLogDirsRequestData().setTopics(null),
+                        "DESCRIBE CLUSTER kafka-cluster"),
                 row(ApiKeys.ALTER_REPLICA_LOG_DIRS, alterReplicaLogDirs(), "ALTER CLUSTER kafka-cluster"),
-                row(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, new AlterPartitionReassignmentsRequestData(), "ALTER CLUSTER kafka-cluster"),
-                row(ApiKeys.LIST_PARTITION_REASSIGNMENTS, new ListPartitionReassignmentsRequestData().setTopics(null), "DESCRIBE CLUSTER kafka-cluster"),
-                row(ApiKeys.ELECT_LEADERS, new ElectLeadersRequestData().setTopicPartitions(null), "ALTER CLUSTER kafka-cluster"),
-                row(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumRequestData().setTopics(List.of(new DescribeQuorumRequestData.TopicData().setTopicName("__cluster_metadata")
-                        .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData())))), "DESCRIBE CLUSTER kafka-cluster"),
-                row(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerRequestData().setBrokerId(99), "ALTER CLUSTER kafka-cluster"),
-                row(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsRequestData().setUsers(null), "DESCRIBE CLUSTER kafka-cluster"),
-                row(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsRequestData().setDeletions(List.of(
-                        new AlterUserScramCredentialsRequestData.ScramCredentialDeletion().setName("absent").setMechanism((byte) 1))), "ALTER CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                        new AlterPartitionReassignmentsRequestData(),
+                        "ALTER CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                        new ListPartitionReassignmentsRequestData().setTopics(null),
+                        "DESCRIBE CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.ELECT_LEADERS,
+                        new ElectLeadersRequestData().setTopicPartitions(null),
+                        "ALTER CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.DESCRIBE_QUORUM,
+                        new DescribeQuorumRequestData()
+                                .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
+                                        .setTopicName("__cluster_metadata")
+                                        .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData())))),
+                        "DESCRIBE CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.UNREGISTER_BROKER,
+                        new UnregisterBrokerRequestData().setBrokerId(99),
+                        "ALTER CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                        new DescribeUserScramCredentialsRequestData().setUsers(null),
+                        "DESCRIBE CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                        new AlterUserScramCredentialsRequestData()
+                                .setDeletions(List.of(new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()
+                                        .setName("absent")
+                                        .setMechanism((byte) 1))),
+                        "ALTER CLUSTER kafka-cluster"),
                 row(ApiKeys.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequestData()),
-                row(ApiKeys.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequestData().setOwnerPrincipalType("User").setOwnerPrincipalName("ann"),
+                row(
+                        ApiKeys.CREATE_DELEGATION_TOKEN,
+                        new CreateDelegationTokenRequestData()
+                                .setOwnerPrincipalType("User")
+                                .setOwnerPrincipalName("ann"),
                         "CREATE_TOKENS USER User:ann"),
                 row(ApiKeys.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenRequestData()),
                 row(ApiKeys.EXPIRE_DELEGATION_TOKEN, new ExpireDelegationTokenRequestData()),
-                filteredRow("principalName='root'", ApiKeys.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenRequestData().setOwners(null), "DESCRIBE_TOKENS USER User:root"),
-                filteredRow("principalName='root'", ApiKeys.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenRequestData().setOwners(null), "DESCRIBE DELEGATION_TOKEN *"),
-                row(ApiKeys.DESCRIBE_ACLS, new DescribeAclsRequestData().setResourceTypeFilter((byte) 1).setPatternTypeFilter((byte) 1).setOperation((byte) 1)
-                        .setPermissionType((byte) 1), "DESCRIBE CLUSTER kafka-cluster"),
-                row(ApiKeys.CREATE_ACLS, new CreateAclsRequestData().setCreations(List.of(new CreateAclsRequestData.AclCreation().setResourceType((byte) 2).setResourceName("x")
-                        .setResourcePatternType((byte) 3).setPrincipal("User:x").setHost("*").setOperation((byte) 3).setPermissionType((byte) 3))),
+                filteredRow(
+                        "principalName='root'",
+                        ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+                        new DescribeDelegationTokenRequestData().setOwners(null),
+                        "DESCRIBE_TOKENS USER User:root"),
+                filteredRow(
+                        "principalName='root'",
+                        ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+                        new DescribeDelegationTokenRequestData().setOwners(null),
+                        "DESCRIBE DELEGATION_TOKEN *"),
+                row(
+                        ApiKeys.DESCRIBE_ACLS,
+                        new DescribeAclsRequestData()
+                                .setResourceTypeFilter((byte) 1)
+                                .setPatternTypeFilter((byte) 1)
+                                .setOperation((byte) 1)
+                                .setPermissionType((byte) 1),
+                        "DESCRIBE CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.CREATE_ACLS,
+                        new CreateAclsRequestData()
+                                .setCreations(List.of(new CreateAclsRequestData.AclCreation()
+                                        .setResourceType((byte) 2)
+                                        .setResourceName("x")
+                                        .setResourcePatternType((byte) 3)
+                                        .setPrincipal("User:x")
+                                        .setHost("*")
+                                        .setOperation((byte) 3)
+                                        .setPermissionType((byte) 3))),
                         "ALTER CLUSTER kafka-cluster"),
-                row(ApiKeys.DELETE_ACLS, new DeleteAclsRequestData().setFilters(List.of(new DeleteAclsRequestData.DeleteAclsFilter().setResourceTypeFilter((byte) 2)
-                        .setResourceNameFilter("x").setPatternTypeFilter((byte) 3).setOperation((byte) 1).setPermissionType((byte) 1))), "ALTER CLUSTER kafka-cluster"));
+                row(
+                        ApiKeys.DELETE_ACLS,
+                        new DeleteAclsRequestData()
+                                .setFilters(List.of(new DeleteAclsRequestData.DeleteAclsFilter()
+                                        .setResourceTypeFilter((byte) 2)
+                                        .setResourceNameFilter("x")
+                                        .setPatternTypeFilter((byte) 3)
+                                        .setOperation((byte) 1)
+                                        .setPermissionType((byte) 1))),
+                        "ALTER CLUSTER kafka-cluster"));
     }
 
     @ParameterizedTest
@@ -257,11 +454,15 @@ class RequestPermissionsTest {
                 if (row.required().size() > 1) {
                     List<String> others = new ArrayList<>(row.required());
                     others.remove(missing);
-                    assertThat(isAllowed(row, userWith(row, others))).as("without %s", missing).isFalse();
+                    assertThat(isAllowed(row, userWith(row, others)))
+                            .as("without %s", missing)
+                            .isFalse();
                 }
             }
         }
-        assertThat(isAllowed(row, userWith(row, row.required()))).as("with the minimum permissions").isTrue();
+        assertThat(isAllowed(row, userWith(row, row.required())))
+                .as("with the minimum permissions")
+                .isTrue();
         if (row.visible() == null || !row.visible().contains("Operations")) {
             assertThat(isAllowed(row, "User:root")).as("as administrator").isTrue();
         }
@@ -270,7 +471,13 @@ class RequestPermissionsTest {
     /** Returns a new user with exactly these permissions. */
     private static String userWith(Row row, List<String> permissions) {
         String user = row.api() + "-" + Math.abs(permissions.hashCode());
-        broker.access().allow(user, permissions.stream().map(permission -> permission.split(" ")).map(permission -> new Wish(permission[0], permission[1], permission[2])).toList());
+        broker.access()
+                .allow(
+                        user,
+                        permissions.stream()
+                                .map(permission -> permission.split(" "))
+                                .map(permission -> new Wish(permission[0], permission[1], permission[2]))
+                                .toList());
         return "User:" + user;
     }
 
@@ -280,8 +487,10 @@ class RequestPermissionsTest {
 
     static boolean isAllowed(BrokerServer broker, Row row, String principal) throws IOException {
         try (WireClient client = connectAs(broker, principal)) {
-            String response = client.call(row.api(), version(row.api()), row.request()).toString();
-            return !AUTHORIZATION_ERROR.matcher(response).find() && (row.visible() == null || response.contains(row.visible()));
+            String response =
+                    client.call(row.api(), version(row.api()), row.request()).toString();
+            return !AUTHORIZATION_ERROR.matcher(response).find()
+                    && (row.visible() == null || response.contains(row.visible()));
         }
     }
 
@@ -301,15 +510,25 @@ class RequestPermissionsTest {
         Map<ApiKeys, Long> counted = new EnumMap<>(ApiKeys.class);
         rows().forEach(row -> counted.merge(row.api(), 1L, Long::sum));
         try (WireClient root = connectAs(broker, "User:root")) {
-            ApiVersionsResponseData served = (ApiVersionsResponseData) root.call(ApiKeys.API_VERSIONS, 3,
+            ApiVersionsResponseData served = (ApiVersionsResponseData) root.call(
+                    ApiKeys.API_VERSIONS,
+                    3,
                     new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1"));
-            assertThat(served.apiKeys().stream().map(api -> ApiKeys.forId(api.apiKey()))).isNotEmpty().allMatch(counted::containsKey);
+            assertThat(served.apiKeys().stream().map(api -> ApiKeys.forId(api.apiKey())))
+                    .isNotEmpty()
+                    .allMatch(counted::containsKey);
         }
     }
 
     private static CreateTopicsRequestData createTopics(String name) {
-        return new CreateTopicsRequestData().setTimeoutMs(1000).setTopics(new CreateTopicsRequestData.CreatableTopicCollection(List.of(
-                new CreateTopicsRequestData.CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1)).iterator()));
+        return new CreateTopicsRequestData()
+                .setTimeoutMs(1000)
+                .setTopics(new CreateTopicsRequestData.CreatableTopicCollection(
+                        List.of(new CreateTopicsRequestData.CreatableTopic()
+                                        .setName(name)
+                                        .setNumPartitions(1)
+                                        .setReplicationFactor((short) 1))
+                                .iterator()));
     }
 
     private static InitProducerIdRequestData initProducerId(String id) {
@@ -317,67 +536,127 @@ class RequestPermissionsTest {
     }
 
     private static OffsetCommitRequestData offsetCommit() {
-        return new OffsetCommitRequestData().setGroupId(GROUP).setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(TOPIC)
-                .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(0)))));
+        return new OffsetCommitRequestData()
+                .setGroupId(GROUP)
+                .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                        .setName(TOPIC)
+                        .setPartitions(List.of(
+                                new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(0)))));
     }
 
     private static TxnOffsetCommitRequestData txnOffsetCommit() {
-        return new TxnOffsetCommitRequestData().setTransactionalId(ID).setGroupId(GROUP).setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
-                .setName(TOPIC).setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
+        return new TxnOffsetCommitRequestData()
+                .setTransactionalId(ID)
+                .setGroupId(GROUP)
+                .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                        .setName(TOPIC)
+                        .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
     }
 
     private static WriteTxnMarkersRequestData writeTxnMarkers() {
-        return new WriteTxnMarkersRequestData().setMarkers(List.of(new WriteTxnMarkersRequestData.WritableTxnMarker().setProducerId(99).setTopics(List.of(
-                new WriteTxnMarkersRequestData.WritableTxnMarkerTopic().setName("absent").setPartitionIndexes(List.of(0))))));
+        return new WriteTxnMarkersRequestData()
+                .setMarkers(List.of(new WriteTxnMarkersRequestData.WritableTxnMarker()
+                        .setProducerId(99)
+                        .setTopics(List.of(new WriteTxnMarkersRequestData.WritableTxnMarkerTopic()
+                                .setName("absent")
+                                .setPartitionIndexes(List.of(0))))));
     }
 
     private static OffsetDeleteRequestData offsetDelete() {
-        return new OffsetDeleteRequestData().setGroupId(GROUP).setTopics(new OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection(List.of(
-                new OffsetDeleteRequestData.OffsetDeleteRequestTopic().setName(TOPIC).setPartitions(List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition().setPartitionIndex(7))))
-                .iterator()));
+        return new OffsetDeleteRequestData()
+                .setGroupId(GROUP)
+                .setTopics(new OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection(
+                        List.of(new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
+                                        .setName(TOPIC)
+                                        .setPartitions(
+                                                List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition()
+                                                        .setPartitionIndex(7))))
+                                .iterator()));
     }
 
     private static ProduceRequestData produce() {
-        return new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1000).setTopicData(new ProduceRequestData.TopicProduceDataCollection(List.of(
-                new ProduceRequestData.TopicProduceData().setName(TOPIC).setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
-                        .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("x".getBytes(StandardCharsets.UTF_8))))))).iterator()));
+        return new ProduceRequestData()
+                .setAcks((short) -1)
+                .setTimeoutMs(1000)
+                .setTopicData(new ProduceRequestData.TopicProduceDataCollection(List.of(
+                                new ProduceRequestData.TopicProduceData()
+                                        .setName(TOPIC)
+                                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                                                .setRecords(MemoryRecords.withRecords(
+                                                        Compression.NONE,
+                                                        new SimpleRecord("x".getBytes(StandardCharsets.UTF_8)))))))
+                        .iterator()));
     }
 
     private static FetchRequestData fetch() {
-        return new FetchRequestData().setMaxWaitMs(0).setSessionEpoch(-1).setTopics(List.of(new FetchRequestData.FetchTopic().setTopic(TOPIC)
-                .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1000)))));
+        return new FetchRequestData()
+                .setMaxWaitMs(0)
+                .setSessionEpoch(-1)
+                .setTopics(List.of(new FetchRequestData.FetchTopic()
+                        .setTopic(TOPIC)
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1000)))));
     }
 
     private static OffsetForLeaderEpochRequestData offsetForLeaderEpoch() {
-        return new OffsetForLeaderEpochRequestData().setReplicaId(-1).setTopics(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection(List.of(
-                new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic().setTopic(TOPIC)
-                        .setPartitions(List.of(new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()))).iterator()));
+        return new OffsetForLeaderEpochRequestData()
+                .setReplicaId(-1)
+                .setTopics(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection(
+                        List.of(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
+                                        .setTopic(TOPIC)
+                                        .setPartitions(List.of(
+                                                new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition())))
+                                .iterator()));
     }
 
     private static CreatePartitionsRequestData createPartitions() {
-        return new CreatePartitionsRequestData().setTimeoutMs(1000).setValidateOnly(true).setTopics(new CreatePartitionsRequestData.CreatePartitionsTopicCollection(List.of(
-                new CreatePartitionsRequestData.CreatePartitionsTopic().setName(TOPIC).setCount(2).setAssignments(null)).iterator()));
+        return new CreatePartitionsRequestData()
+                .setTimeoutMs(1000)
+                .setValidateOnly(true)
+                .setTopics(new CreatePartitionsRequestData.CreatePartitionsTopicCollection(
+                        List.of(new CreatePartitionsRequestData.CreatePartitionsTopic()
+                                        .setName(TOPIC)
+                                        .setCount(2)
+                                        .setAssignments(null))
+                                .iterator()));
     }
 
     private static AddPartitionsToTxnRequestData addPartitionsToTxn() {
-        return new AddPartitionsToTxnRequestData().setTransactions(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection(List.of(
-                new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction().setTransactionalId(ID).setVerifyOnly(true)).iterator()));
+        return new AddPartitionsToTxnRequestData()
+                .setTransactions(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection(
+                        List.of(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction()
+                                        .setTransactionalId(ID)
+                                        .setVerifyOnly(true))
+                                .iterator()));
     }
 
     private static DescribeConfigsRequestData describeConfigs(int type, String name) {
-        return new DescribeConfigsRequestData().setResources(List.of(new DescribeConfigsRequestData.DescribeConfigsResource().setResourceType((byte) type)
-                .setResourceName(name).setConfigurationKeys(null)));
+        return new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsRequestData.DescribeConfigsResource()
+                        .setResourceType((byte) type)
+                        .setResourceName(name)
+                        .setConfigurationKeys(null)));
     }
 
     private static IncrementalAlterConfigsRequestData incrementalAlterConfigs(int type, String name) {
-        return new IncrementalAlterConfigsRequestData().setValidateOnly(true).setResources(new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection(List.of(
-                new IncrementalAlterConfigsRequestData.AlterConfigsResource().setResourceType((byte) type).setResourceName(name)).iterator()));
+        return new IncrementalAlterConfigsRequestData()
+                .setValidateOnly(true)
+                .setResources(new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection(
+                        List.of(new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                                        .setResourceType((byte) type)
+                                        .setResourceName(name))
+                                .iterator()));
     }
 
     private static AlterReplicaLogDirsRequestData alterReplicaLogDirs() {
-        return new AlterReplicaLogDirsRequestData().setDirs(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirCollection(List.of(
-                new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath("/absent").setTopics(
-                        new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopicCollection(List.of(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
-                                .setName(TOPIC).setPartitions(List.of(0))).iterator()))).iterator()));
+        return new AlterReplicaLogDirsRequestData()
+                .setDirs(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirCollection(List.of(
+                                new AlterReplicaLogDirsRequestData.AlterReplicaLogDir()
+                                        .setPath("/absent")
+                                        .setTopics(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopicCollection(
+                                                List.of(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
+                                                                .setName(TOPIC)
+                                                                .setPartitions(List.of(0)))
+                                                        .iterator())))
+                        .iterator()));
     }
 }

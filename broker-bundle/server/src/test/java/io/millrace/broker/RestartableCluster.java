@@ -48,7 +48,12 @@ final class RestartableCluster implements AutoCloseable {
         try (Admin admin = admin()) {
             int voters = size < 3 ? 1 : 3;
             await(() -> admin.describeCluster().nodes().get().size() == size
-                    && admin.describeMetadataQuorum().quorumInfo().get().voters().size() == voters);
+                    && admin.describeMetadataQuorum()
+                                    .quorumInfo()
+                                    .get()
+                                    .voters()
+                                    .size()
+                            == voters);
         }
     }
 
@@ -62,7 +67,9 @@ final class RestartableCluster implements AutoCloseable {
 
     List<Path> segments(int node, String topic) throws IOException {
         try (Stream<Path> files = Files.list(log(node, topic))) {
-            return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -163,7 +170,9 @@ final class RestartableCluster implements AutoCloseable {
     /** Creates a topic with one partition, and waits until all its replicas are in the ISR. */
     void create(String topic, List<Integer> replicas, Map<String, String> config) throws Exception {
         try (Admin admin = admin()) {
-            admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)).configs(config))).all().get();
+            admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)).configs(config)))
+                    .all()
+                    .get();
         }
         awaitInSync(topic);
     }
@@ -174,7 +183,9 @@ final class RestartableCluster implements AutoCloseable {
         try (KafkaProducer<String, String> producer = new TestClients(anyNode()).producer("linger.ms", "0")) {
             for (int number = 0; number < count; number++) {
                 values.add(prefix + number);
-                producer.send(new ProducerRecord<>(topic, 0, prefix + number, String.format("%-" + bytes + "s", values.getLast()))).get();
+                producer.send(new ProducerRecord<>(
+                                topic, 0, prefix + number, String.format("%-" + bytes + "s", values.getLast())))
+                        .get();
             }
         }
         return values;
@@ -199,7 +210,12 @@ final class RestartableCluster implements AutoCloseable {
     }
 
     private static TopicPartitionInfo partition(Admin admin, String topic) throws Exception {
-        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().getFirst();
+        return admin.describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .get(topic)
+                .partitions()
+                .getFirst();
     }
 
     /** Returns the leader's id, or -1 if the partition has no leader. */
@@ -212,7 +228,9 @@ final class RestartableCluster implements AutoCloseable {
     }
 
     void awaitInSync(String topic) throws Exception {
-        awaitPartition(topic, partition -> partition.isr().size() == partition.replicas().size());
+        awaitPartition(
+                topic,
+                partition -> partition.isr().size() == partition.replicas().size());
     }
 
     void awaitPartition(String topic, Predicate<TopicPartitionInfo> condition) throws Exception {

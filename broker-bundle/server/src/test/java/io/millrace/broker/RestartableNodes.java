@@ -67,8 +67,15 @@ final class RestartableNodes implements AutoCloseable {
     /** @param join the node to pass as {@code --join}; 0 for none */
     BrokerServer start(int node, int join) {
         Map<String, String> settings = new HashMap<>(common);
-        settings.putAll(Map.of("listen", address(node), "node.id", Integer.toString(node),
-                "cluster.listen", peerAddresses.getOrDefault(node, ""), "cluster.join", join == 0 ? "" : address(join)));
+        settings.putAll(Map.of(
+                "listen",
+                address(node),
+                "node.id",
+                Integer.toString(node),
+                "cluster.listen",
+                peerAddresses.getOrDefault(node, ""),
+                "cluster.join",
+                join == 0 ? "" : address(join)));
         running.put(node, BrokerServer.start(BrokerConfig.with(data(node), settings)));
         return node(node);
     }
@@ -85,7 +92,8 @@ final class RestartableNodes implements AutoCloseable {
         start(2, 1);
         start(3, 1);
         try (Admin admin = admin(1)) {
-            await(() -> admin.describeMetadataQuorum().quorumInfo().get().voters().size() == 3);
+            await(() ->
+                    admin.describeMetadataQuorum().quorumInfo().get().voters().size() == 3);
         }
     }
 
@@ -122,7 +130,9 @@ final class RestartableNodes implements AutoCloseable {
     /** Creates a topic with one partition and one record, whose value is the topic's name. */
     void create(String topic, Integer... replicas) throws Exception {
         try (Admin admin = admin(replicas[0])) {
-            admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all().get();
+            admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas)))))
+                    .all()
+                    .get();
         }
         write(replicas[0], topic, topic);
     }
@@ -151,8 +161,12 @@ final class RestartableNodes implements AutoCloseable {
         try (Admin admin = admin(node)) {
             await(() -> {
                 try {
-                    TopicPartitionInfo partition =
-                            admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().getFirst();
+                    TopicPartitionInfo partition = admin.describeTopics(List.of(topic))
+                            .allTopicNames()
+                            .get()
+                            .get(topic)
+                            .partitions()
+                            .getFirst();
                     return partition.leader() != null && partition.isr().size() == replicas;
                 } catch (ExecutionException e) {
                     if (e.getCause() instanceof UnknownTopicOrPartitionException) {

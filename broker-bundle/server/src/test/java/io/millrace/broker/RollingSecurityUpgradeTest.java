@@ -44,6 +44,7 @@ class RollingSecurityUpgradeTest {
 
     @TempDir
     private Path directory;
+
     private final BrokerServer[] nodes = new BrokerServer[NODES];
     private final Set<String> sent = new HashSet<>();
 
@@ -70,10 +71,17 @@ class RollingSecurityUpgradeTest {
 
     /** Returns whether all started nodes are registered and every partition has a full ISR. */
     private boolean isFullyReplicated(Admin admin) throws Exception {
-        long started = IntStream.range(0, NODES).filter(node -> nodes[node] != null).count();
-        Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-        return admin.describeCluster().nodes().get().size() == started && admin.describeTopics(topics).allTopicNames().get().values().stream()
-                .map(TopicDescription::partitions).flatMap(List::stream).allMatch(partition -> partition.isr().size() == Math.min(started, partition.replicas().size()));
+        long started =
+                IntStream.range(0, NODES).filter(node -> nodes[node] != null).count();
+        Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
+        return admin.describeCluster().nodes().get().size() == started
+                && admin.describeTopics(topics).allTopicNames().get().values().stream()
+                        .map(TopicDescription::partitions)
+                        .flatMap(List::stream)
+                        .allMatch(partition -> partition.isr().size()
+                                == Math.min(started, partition.replicas().size()));
     }
 
     /** Returns the settings of an in-process client of the node, such as a connector. */
@@ -84,7 +92,8 @@ class RollingSecurityUpgradeTest {
     /** Writes one transaction to all partitions, whose leaders and coordinators are on different nodes. */
     private void send(String transactionalId, Map<String, Object> client) {
         client.put("transactional.id", transactionalId);
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
             for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -104,29 +113,58 @@ class RollingSecurityUpgradeTest {
 
     @Test
     void allClientsAreServedWhileNodesAreSecuredOneAtATime() throws Exception {
-        Map<String, String> certificate = new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node");
+        Map<String, String> certificate =
+                new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node");
         List<String> unsecured = new ArrayList<>();
         List<String> secured = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
             unsecured.add("127.0.0.1:" + FreePort.find());
             secured.add("127.0.0.1:" + FreePort.find());
-            start(node, node == 0 ? Map.of("listen", unsecured.get(node)) : Map.of("listen", unsecured.get(node), "cluster.join", unsecured.getFirst()));
+            start(
+                    node,
+                    node == 0
+                            ? Map.of("listen", unsecured.get(node))
+                            : Map.of("listen", unsecured.get(node), "cluster.join", unsecured.getFirst()));
         }
         try (Admin admin = Admin.create(client(0, "Platform:test"))) {
-            admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) NODES))).all().get();
+            admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) NODES)))
+                    .all()
+                    .get();
         }
         // The file that 'millrace secure' writes next to the first node's data.
         ScramMechanism mechanism = ScramMechanism.SCRAM_SHA_512;
-        Path users = Files.writeString(directory.resolve("first-users.properties"), mechanism.mechanismName() + "\\ shop="
-                + ScramCredentialUtils.credentialToString(new ScramFormatter(mechanism).generateCredential("secret", 4096)) + "\n");
+        Path users = Files.writeString(
+                directory.resolve("first-users.properties"),
+                mechanism.mechanismName() + "\\ shop="
+                        + ScramCredentialUtils.credentialToString(
+                                new ScramFormatter(mechanism).generateCredential("secret", 4096))
+                        + "\n");
         Map<String, Object> anonymous = Map.of("bootstrap.servers", String.join(",", unsecured));
-        Map<String, Object> shop = Map.of("bootstrap.servers", String.join(",", secured), "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
-                "sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"shop\" password=\"secret\";",
-                "ssl.truststore.type", "PEM", "ssl.truststore.location", certificate.get("ssl.certificate"));
+        Map<String, Object> shop = Map.of(
+                "bootstrap.servers",
+                String.join(",", secured),
+                "security.protocol",
+                "SASL_SSL",
+                "sasl.mechanism",
+                "SCRAM-SHA-512",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"shop\""
+                        + " password=\"secret\";",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                certificate.get("ssl.certificate"));
         for (int node = 0; node < NODES; node++) {
             Map<String, String> bothListeners = new HashMap<>(certificate);
-            bothListeners.putAll(Map.of("listeners", "PLAINTEXT://" + unsecured.get(node) + ",SASL_SSL://" + secured.get(node), "super.users", "User:shop",
-                    "cluster.ssl.required", "false", "allow.everyone.if.no.acl.found", "true"));
+            bothListeners.putAll(Map.of(
+                    "listeners",
+                    "PLAINTEXT://" + unsecured.get(node) + ",SASL_SSL://" + secured.get(node),
+                    "super.users",
+                    "User:shop",
+                    "cluster.ssl.required",
+                    "false",
+                    "allow.everyone.if.no.acl.found",
+                    "true"));
             start(node, bothListeners);
             assertThat(users).doesNotExist();
             send("anybody", new HashMap<>(anonymous));
@@ -146,8 +184,11 @@ class RollingSecurityUpgradeTest {
         Map<String, Object> settings = new HashMap<>(client);
         settings.put("isolation.level", "read_committed");
         List<String> values = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            List<TopicPartition> partitions = IntStream.range(0, PARTITIONS).mapToObj(partition -> new TopicPartition("orders", partition)).toList();
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
+                    .mapToObj(partition -> new TopicPartition("orders", partition))
+                    .toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);

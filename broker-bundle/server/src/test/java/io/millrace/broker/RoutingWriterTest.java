@@ -2,12 +2,12 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Batch;
 import io.millrace.api.log.LogWriter.Committer;
 import io.millrace.api.log.LogWriter.Position;
 import io.millrace.api.log.LogWriter.Producer;
-import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.RefusedWriteException;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -62,6 +62,7 @@ class RoutingWriterTest {
 
     @TempDir
     private Path directory;
+
     private final List<BrokerServer> nodes = new ArrayList<>();
 
     private BrokerServer start(Map<String, String> settings) {
@@ -84,7 +85,8 @@ class RoutingWriterTest {
             try {
                 return request.get().get();
             } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof RefusedWriteException cause && Errors.forCode(cause.errorCode()).exception() instanceof RetriableException)) {
+                if (!(e.getCause() instanceof RefusedWriteException cause
+                        && Errors.forCode(cause.errorCode()).exception() instanceof RetriableException)) {
                     throw e;
                 }
                 LockSupport.parkNanos(20_000_000);
@@ -100,20 +102,35 @@ class RoutingWriterTest {
 
     @Test
     void aDenyAclForAJobAlsoAppliesOnARemoteLeader() throws Exception {
-        Map<String, String> secured = new HashMap<>(new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node"));
+        Map<String, String> secured =
+                new HashMap<>(new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node"));
         secured.put("listeners", "SASL_SSL://127.0.0.1:0");
         BrokerServer first = start(secured);
         BrokerServer second = start(secured);
         try (Admin admin = Admin.create(new HashMap<>(first.clientSettings("Platform:test")));
-                LogWriter writer = first.localLogs().writer("Job:copier", "copier", "copier").orElseThrow()) {
+                LogWriter writer = first.localLogs()
+                        .writer("Job:copier", "copier", "copier")
+                        .orElseThrow()) {
             awaitNodes(admin, 2);
-            admin.createTopics(Stream.of("salaries", "orders").map(topic -> new NewTopic(topic, Map.of(0, List.of(second.nodeId())))).toList()).all().get();
-            admin.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "salaries", PatternType.LITERAL),
-                    new AccessControlEntry("Job:copier", "*", AclOperation.WRITE, AclPermissionType.DENY)))).all().get();
+            admin.createTopics(Stream.of("salaries", "orders")
+                            .map(topic -> new NewTopic(topic, Map.of(0, List.of(second.nodeId()))))
+                            .toList())
+                    .all()
+                    .get();
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "salaries", PatternType.LITERAL),
+                            new AccessControlEntry("Job:copier", "*", AclOperation.WRITE, AclPermissionType.DENY))))
+                    .all()
+                    .get();
             Producer producer = withRetries(() -> writer.open(TIMEOUT));
-            assertThat(writer.append(List.of(LocalWriterTest.batch(new TopicPartition("salaries", 0), producer, 0, "a"),
-                    LocalWriterTest.batch(new TopicPartition("orders", 0), producer, 0, "a")), TIMEOUT).get())
-                    .extracting(Appended::error).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code(), (short) 0);
+            assertThat(writer.append(
+                                    List.of(
+                                            LocalWriterTest.batch(new TopicPartition("salaries", 0), producer, 0, "a"),
+                                            LocalWriterTest.batch(new TopicPartition("orders", 0), producer, 0, "a")),
+                                    TIMEOUT)
+                            .get())
+                    .extracting(Appended::error)
+                    .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code(), (short) 0);
         }
     }
 
@@ -128,10 +145,15 @@ class RoutingWriterTest {
         AtomicBoolean done = new AtomicBoolean();
         try (Admin admin = clients.admin()) {
             awaitNodes(admin, 3);
-            admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2")))).all().get();
-            CompletableFuture<Void> moves = CompletableFuture.runAsync(() -> moveLeaders(admin, done, new Random(seed)));
+            admin.createTopics(List.of(
+                            new NewTopic("orders", PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
+                    .all()
+                    .get();
+            CompletableFuture<Void> moves =
+                    CompletableFuture.runAsync(() -> moveLeaders(admin, done, new Random(seed)));
             Map<TopicPartition, List<String>> committed = new HashMap<>();
-            IntStream.range(0, PARTITIONS).forEach(partition -> committed.put(new TopicPartition("orders", partition), new ArrayList<>()));
+            IntStream.range(0, PARTITIONS)
+                    .forEach(partition -> committed.put(new TopicPartition("orders", partition), new ArrayList<>()));
             try (LogWriter writer = first.localLogs().writer("copier", "copier").orElseThrow()) {
                 Producer producer = withRetries(() -> writer.open(TIMEOUT));
                 for (int transaction = 0; transaction < TRANSACTIONS; transaction++) {
@@ -153,25 +175,43 @@ class RoutingWriterTest {
                         results.add(writer.append(batches, TIMEOUT));
                     }
                     for (CompletableFuture<List<Appended>> result : results) {
-                        assertThat(result.get()).as("seed %d, transaction %d", seed, transaction).extracting(Appended::error).containsOnly((short) 0);
+                        assertThat(result.get())
+                                .as("seed %d, transaction %d", seed, transaction)
+                                .extracting(Appended::error)
+                                .containsOnly((short) 0);
                     }
                     Producer current = producer;
                     long position = transaction;
-                    withRetries(() -> writer.commit(current, new Committer("copiers", "", -1, Optional.empty()), List.of(new Position("orders", 0, position, -1, ""))));
+                    withRetries(() -> writer.commit(
+                            current,
+                            new Committer("copiers", "", -1, Optional.empty()),
+                            List.of(new Position("orders", 0, position, -1, ""))));
                     boolean commits = transaction % 5 > 0;
                     producer = withRetries(() -> writer.end(current, commits));
                     if (commits) {
-                        written.forEach((partition, values) -> committed.get(partition).addAll(values));
+                        written.forEach(
+                                (partition, values) -> committed.get(partition).addAll(values));
                     }
                 }
             }
             done.set(true);
             moves.get();
             for (Map.Entry<TopicPartition, List<String>> partition : committed.entrySet()) {
-                assertThat(clients.read(partition.getKey(), 0, partition.getValue().size(), "isolation.level", "read_committed")).as("seed %d", seed)
-                        .extracting(ConsumerRecord::value).containsExactlyElementsOf(partition.getValue());
+                assertThat(clients.read(
+                                partition.getKey(),
+                                0,
+                                partition.getValue().size(),
+                                "isolation.level",
+                                "read_committed"))
+                        .as("seed %d", seed)
+                        .extracting(ConsumerRecord::value)
+                        .containsExactlyElementsOf(partition.getValue());
             }
-            assertThat(admin.listConsumerGroupOffsets("copiers").partitionsToOffsetAndMetadata().get().get(new TopicPartition("orders", 0)).offset())
+            assertThat(admin.listConsumerGroupOffsets("copiers")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .get(new TopicPartition("orders", 0))
+                            .offset())
                     .isEqualTo(TRANSACTIONS - 1);
         }
     }
@@ -184,8 +224,12 @@ class RoutingWriterTest {
             List<Integer> replicas = new ArrayList<>(List.of(1, 2, 3));
             Collections.shuffle(replicas, random);
             try {
-                admin.alterPartitionReassignments(Map.of(moved, Optional.of(new NewPartitionReassignment(replicas)))).all().get();
-                admin.electLeaders(ElectionType.PREFERRED, Set.of(moved)).partitions().get();
+                admin.alterPartitionReassignments(Map.of(moved, Optional.of(new NewPartitionReassignment(replicas))))
+                        .all()
+                        .get();
+                admin.electLeaders(ElectionType.PREFERRED, Set.of(moved))
+                        .partitions()
+                        .get();
             } catch (ExecutionException | InterruptedException e) {
                 // This move failed; try the next one.
             }

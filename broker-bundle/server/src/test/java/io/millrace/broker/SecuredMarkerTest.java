@@ -18,7 +18,8 @@ class SecuredMarkerTest {
     private Path data;
 
     private void start(String key, String value) {
-        BrokerServer.start(BrokerConfig.with(data.resolve("broker"), Map.of("listen", "127.0.0.1:0", key, value))).close();
+        BrokerServer.start(BrokerConfig.with(data.resolve("broker"), Map.of("listen", "127.0.0.1:0", key, value)))
+                .close();
     }
 
     @Test

@@ -80,9 +80,12 @@ class SecuritySettingsTest {
     @Test
     void anAuthorizerDeniesWhatNoAclAllowsExceptToSuperUsers() {
         Map<String, String> acls = Map.of("listen", "127.0.0.1:0", "authorizer.class.name", AUTHORIZER);
-        assertThatThrownBy(() -> createTopic(start(acls), Map.of())).hasCauseInstanceOf(TopicAuthorizationException.class);
-        assertThatCode(() -> createTopic(start(acls, "allow.everyone.if.no.acl.found", "true"), Map.of())).doesNotThrowAnyException();
-        assertThatCode(() -> createTopic(start(acls, "super.users", "User:ANONYMOUS"), Map.of())).doesNotThrowAnyException();
+        assertThatThrownBy(() -> createTopic(start(acls), Map.of()))
+                .hasCauseInstanceOf(TopicAuthorizationException.class);
+        assertThatCode(() -> createTopic(start(acls, "allow.everyone.if.no.acl.found", "true"), Map.of()))
+                .doesNotThrowAnyException();
+        assertThatCode(() -> createTopic(start(acls, "super.users", "User:ANONYMOUS"), Map.of()))
+                .doesNotThrowAnyException();
     }
 
     @ParameterizedTest
@@ -90,14 +93,16 @@ class SecuritySettingsTest {
     void onlyEnabledMechanismsAuthenticate(String key) throws Exception {
         BrokerServer broker = startWithSasl(key, "SCRAM-SHA-256");
         createTopic(broker, scram("SCRAM-SHA-256"));
-        assertThatThrownBy(() -> createTopic(broker, scram("SCRAM-SHA-512"))).hasCauseInstanceOf(UnsupportedSaslMechanismException.class);
+        assertThatThrownBy(() -> createTopic(broker, scram("SCRAM-SHA-512")))
+                .hasCauseInstanceOf(UnsupportedSaslMechanismException.class);
     }
 
     @Test
     void clientsReauthenticateWhenTheirSessionExpires() throws Exception {
         try (Admin admin = admin(startWithSasl("connections.max.reauth.ms", "500"), scram("SCRAM-SHA-256"))) {
-            while (admin.metrics().entrySet().stream().noneMatch(metric -> metric.getKey().name().equals("successful-reauthentication-total")
-                    && (double) metric.getValue().metricValue() > 0)) {
+            while (admin.metrics().entrySet().stream()
+                    .noneMatch(metric -> metric.getKey().name().equals("successful-reauthentication-total")
+                            && (double) metric.getValue().metricValue() > 0)) {
                 admin.describeCluster().clusterId().get();
                 LockSupport.parkNanos(50_000_000);
             }
@@ -106,10 +111,16 @@ class SecuritySettingsTest {
 
     @Test
     void delegationTokensLastAsLongAsConfigured() throws Exception {
-        BrokerServer broker = startWithSasl("delegation.token.secret.key", "a secret",
-                "delegation.token.expiry.time.ms", "100000", "delegation.token.max.lifetime.ms", "200000");
+        BrokerServer broker = startWithSasl(
+                "delegation.token.secret.key",
+                "a secret",
+                "delegation.token.expiry.time.ms",
+                "100000",
+                "delegation.token.max.lifetime.ms",
+                "200000");
         try (Admin admin = admin(broker, scram("SCRAM-SHA-256"))) {
-            TokenInformation token = admin.createDelegationToken().delegationToken().get().tokenInfo();
+            TokenInformation token =
+                    admin.createDelegationToken().delegationToken().get().tokenInfo();
             assertThat(token.expiryTimestamp() - token.issueTimestamp()).isEqualTo(100_000);
             assertThat(token.maxTimestamp() - token.issueTimestamp()).isEqualTo(200_000);
         }
@@ -121,15 +132,33 @@ class SecuritySettingsTest {
         String key = Files.readString(Path.of(shop.get("ssl.key")));
         KeyStore store = emptyStore();
         byte[] encoded = Base64.getMimeDecoder().decode(key.replaceAll("-----[A-Z ]+-----", ""));
-        store.setKeyEntry("shop", KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded)),
-                "of-key".toCharArray(), certificates(shop).toArray(Certificate[]::new));
+        store.setKeyEntry(
+                "shop",
+                KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded)),
+                "of-key".toCharArray(),
+                certificates(shop).toArray(Certificate[]::new));
 
         assertThat(List.of(
-                shop,
-                Map.of("ssl.keystore.location", save(store), "ssl.keystore.password", "of-store", "ssl.key.password", "of-key"),
-                Map.of("ssl.keystore.type", "PEM", "ssl.keystore.certificate.chain", chain, "ssl.keystore.key", key)))
-                .allSatisfy(settings -> assertThat(handshake(start(settings, "listeners", "SSL://127.0.0.1:0"), "TLSv1.3")
-                        .getPeerPrincipal().getName()).isEqualTo("CN=shop"));
+                        shop,
+                        Map.of(
+                                "ssl.keystore.location",
+                                save(store),
+                                "ssl.keystore.password",
+                                "of-store",
+                                "ssl.key.password",
+                                "of-key"),
+                        Map.of(
+                                "ssl.keystore.type",
+                                "PEM",
+                                "ssl.keystore.certificate.chain",
+                                chain,
+                                "ssl.keystore.key",
+                                key)))
+                .allSatisfy(settings -> assertThat(
+                                handshake(start(settings, "listeners", "SSL://127.0.0.1:0"), "TLSv1.3")
+                                        .getPeerPrincipal()
+                                        .getName())
+                        .isEqualTo("CN=shop"));
     }
 
     @Test
@@ -144,21 +173,43 @@ class SecuritySettingsTest {
                 Map.of("ssl.truststore.type", "PEM", "ssl.truststore.certificates", Files.readString(Path.of(ca))))) {
             Map<String, String> settings = new HashMap<>(node);
             settings.putAll(trust);
-            BrokerServer broker = start(settings, "listeners", "SSL://127.0.0.1:0", "ssl.client.auth", "required",
-                    "ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/U", "super.users", "User:SHOP");
+            BrokerServer broker = start(
+                    settings,
+                    "listeners",
+                    "SSL://127.0.0.1:0",
+                    "ssl.client.auth",
+                    "required",
+                    "ssl.principal.mapping.rules",
+                    "RULE:^CN=(.*)$/$1/U",
+                    "super.users",
+                    "User:SHOP");
             createTopic(broker, certified(shop));
-            assertThatThrownBy(() -> createTopic(broker, certified(untrusted))).as("%s", trust.keySet())
+            assertThatThrownBy(() -> createTopic(broker, certified(untrusted)))
+                    .as("%s", trust.keySet())
                     .hasCauseInstanceOf(SslAuthenticationException.class);
         }
-        assertThatThrownBy(() -> start(node, "listeners", "SSL://127.0.0.1:0", "ssl.truststore.location", save(store),
-                "ssl.truststore.password", "wrong")).hasMessageContaining("assword");
+        assertThatThrownBy(() -> start(
+                        node,
+                        "listeners",
+                        "SSL://127.0.0.1:0",
+                        "ssl.truststore.location",
+                        save(store),
+                        "ssl.truststore.password",
+                        "wrong"))
+                .hasMessageContaining("assword");
     }
 
     @Test
     void onlyTheConfiguredProtocolsAndCipherSuitesAreNegotiated() throws Exception {
         String suite = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
-        BrokerServer broker = start(node, "listeners", "SSL://127.0.0.1:0", "ssl.enabled.protocols", "TLSv1.2",
-                "ssl.cipher.suites", suite + ",TLS_AES_128_GCM_SHA256");
+        BrokerServer broker = start(
+                node,
+                "listeners",
+                "SSL://127.0.0.1:0",
+                "ssl.enabled.protocols",
+                "TLSv1.2",
+                "ssl.cipher.suites",
+                suite + ",TLS_AES_128_GCM_SHA256");
         assertThat(handshake(broker, "TLSv1.2").getCipherSuite()).isEqualTo(suite);
         assertThatThrownBy(() -> handshake(broker, "TLSv1.3")).isInstanceOf(IOException.class);
 
@@ -170,17 +221,22 @@ class SecuritySettingsTest {
     @Test
     void aNodeNeedsACertificateWithTheClustersCaAndName() throws Exception {
         assertThat(List.of(node, shop, untrusted)).map(peer -> isNode(peer)).containsExactly(true, false, false);
-        assertThat(List.of(node, shop)).map(peer -> isNode(peer, "cluster.ssl.names", "sh*")).containsExactly(false, true);
-        assertThat(List.of(node, untrusted)).map(peer -> isNode(peer, "cluster.ssl.ca", untrusted.get("ssl.certificate")))
+        assertThat(List.of(node, shop))
+                .map(peer -> isNode(peer, "cluster.ssl.names", "sh*"))
+                .containsExactly(false, true);
+        assertThat(List.of(node, untrusted))
+                .map(peer -> isNode(peer, "cluster.ssl.ca", untrusted.get("ssl.certificate")))
                 .containsExactly(false, true);
     }
 
     private boolean isNode(Map<String, String> peer, String... settings) throws Exception {
         BrokerConfig config = config(with(node, "listeners", "SASL_SSL://127.0.0.1:0"), settings);
         Security security = new Security(config, ClientListener.all(config), () -> null);
-        try (SSLServerSocket server = (SSLServerSocket) security.sslContext().getServerSocketFactory()
+        try (SSLServerSocket server = (SSLServerSocket) security.sslContext()
+                        .getServerSocketFactory()
                         .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                SSLSocket client = (SSLSocket) context(peer).getSocketFactory().createSocket("127.0.0.1", server.getLocalPort());
+                SSLSocket client =
+                        (SSLSocket) context(peer).getSocketFactory().createSocket("127.0.0.1", server.getLocalPort());
                 SSLSocket accepted = (SSLSocket) server.accept()) {
             accepted.setWantClientAuth(true);
             Thread.ofVirtual().start(client::getSession);
@@ -207,22 +263,40 @@ class SecuritySettingsTest {
     }
 
     private BrokerServer startWithSasl(String... settings) {
-        BrokerServer broker = start(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:ann"), settings);
+        BrokerServer broker =
+                start(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:ann"), settings);
         broker.access().user("ann", "password-of-ann");
         return broker;
     }
 
     private static Map<String, String> scram(String mechanism) {
-        return Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", mechanism, "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" password=\"password-of-ann\";");
+        return Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                mechanism,
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\""
+                        + " password=\"password-of-ann\";");
     }
 
     private static Map<String, String> certified(Map<String, String> client) throws IOException {
-        return Map.of("security.protocol", "SSL", "ssl.truststore.type", "PEM", "ssl.truststore.location", node.get("ssl.certificate"),
-                "ssl.keystore.type", "PEM", "ssl.keystore.key", Files.readString(Path.of(client.get("ssl.key"))),
-                "ssl.keystore.certificate.chain", Files.readString(Path.of(client.get("ssl.certificate"))),
+        return Map.of(
+                "security.protocol",
+                "SSL",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                node.get("ssl.certificate"),
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.key",
+                Files.readString(Path.of(client.get("ssl.key"))),
+                "ssl.keystore.certificate.chain",
+                Files.readString(Path.of(client.get("ssl.certificate"))),
                 // With TLS 1.3 a client learns of its rejection only after the handshake.
-                "ssl.enabled.protocols", "TLSv1.2");
+                "ssl.enabled.protocols",
+                "TLSv1.2");
     }
 
     private static Admin admin(BrokerServer broker, Map<String, String> settings) {
@@ -231,7 +305,9 @@ class SecuritySettingsTest {
 
     private static void createTopic(BrokerServer broker, Map<String, String> client) throws Exception {
         try (Admin admin = admin(broker, client)) {
-            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
         }
     }
 

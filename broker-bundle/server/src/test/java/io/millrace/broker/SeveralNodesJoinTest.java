@@ -3,9 +3,9 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.broker.GroupMember;
+import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Producer;
-import io.millrace.api.log.LogWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +40,7 @@ class SeveralNodesJoinTest {
 
     @TempDir
     Path directory;
+
     private final List<BrokerServer> nodes = new ArrayList<>();
 
     private BrokerServer start(Map<String, String> extraSettings) {
@@ -84,7 +85,12 @@ class SeveralNodesJoinTest {
 
     private static int members(Admin admin, String group) throws Exception {
         try {
-            return admin.describeConsumerGroups(Set.of(group)).describedGroups().get(group).get().members().size();
+            return admin.describeConsumerGroups(Set.of(group))
+                    .describedGroups()
+                    .get(group)
+                    .get()
+                    .members()
+                    .size();
         } catch (ExecutionException e) {
             assertThat(e).hasCauseInstanceOf(GroupIdNotFoundException.class);
             return 0;
@@ -108,12 +114,18 @@ class SeveralNodesJoinTest {
         start(Map.of("cluster.join", first.advertised()));
         start(Map.of("cluster.join", first.advertised()));
         TestClients clients = new TestClients(first);
-        try (Admin admin = clients.admin(); KafkaProducer<String, String> producer = clients.producer()) {
+        try (Admin admin = clients.admin();
+                KafkaProducer<String, String> producer = clients.producer()) {
             await(() -> admin.describeCluster().nodes().get().size() == 3);
             for (int topic = 0; topic < 40; topic++) {
-                admin.createTopics(List.of(new NewTopic("new-" + topic, 3, (short) 3))).all().get();
+                admin.createTopics(List.of(new NewTopic("new-" + topic, 3, (short) 3)))
+                        .all()
+                        .get();
                 // min.insync.replicas is 2, so a follower must already have the partition.
-                assertThat(producer.send(new ProducerRecord<>("new-" + topic, topic % 3, "key", "value")).get().offset()).isZero();
+                assertThat(producer.send(new ProducerRecord<>("new-" + topic, topic % 3, "key", "value"))
+                                .get()
+                                .offset())
+                        .isZero();
             }
         }
     }
@@ -122,16 +134,24 @@ class SeveralNodesJoinTest {
     void topicsThatAreCreatedWhileOthersJoinHaveLeaders() throws Exception {
         BrokerServer first = start(Map.of());
         TestClients clients = new TestClients(first);
-        try (Admin admin = clients.admin(); KafkaProducer<String, String> producer = clients.producer()) {
-            CompletableFuture<Void> joins = CompletableFuture.runAsync(() -> start(Map.of("cluster.join", first.advertised())));
+        try (Admin admin = clients.admin();
+                KafkaProducer<String, String> producer = clients.producer()) {
+            CompletableFuture<Void> joins =
+                    CompletableFuture.runAsync(() -> start(Map.of("cluster.join", first.advertised())));
             List<String> created = new ArrayList<>();
             do {
                 created.add("new-" + created.size());
-                admin.createTopics(List.of(new NewTopic(created.getLast(), Optional.empty(), Optional.empty()))).all().get();
+                admin.createTopics(List.of(new NewTopic(created.getLast(), Optional.empty(), Optional.empty())))
+                        .all()
+                        .get();
             } while (!joins.isDone());
             joins.get();
             for (String topic : created) {
-                assertThat(producer.send(new ProducerRecord<>(topic, "value")).get().offset()).as(topic).isZero();
+                assertThat(producer.send(new ProducerRecord<>(topic, "value"))
+                                .get()
+                                .offset())
+                        .as(topic)
+                        .isZero();
             }
         }
     }
@@ -149,15 +169,33 @@ class SeveralNodesJoinTest {
             start(Map.of("cluster.join", first.advertised()));
             try (Admin admin = clients.admin()) {
                 await(() -> admin.describeCluster().nodes().get().size() == 3
-                        && admin.describeTopics(Set.of("orders")).allTopicNames().get().get("orders").partitions().getFirst().isr().size() == 3);
+                        && admin.describeTopics(Set.of("orders"))
+                                        .allTopicNames()
+                                        .get()
+                                        .get("orders")
+                                        .partitions()
+                                        .getFirst()
+                                        .isr()
+                                        .size()
+                                == 3);
                 for (int i = 100; i < 200; i++) {
-                    assertThat(producer.send(new ProducerRecord<>("orders", 0, "key", "value " + i)).get().offset()).isEqualTo(i);
+                    assertThat(producer.send(new ProducerRecord<>("orders", 0, "key", "value " + i))
+                                    .get()
+                                    .offset())
+                            .isEqualTo(i);
                 }
-                assertThat(clients.read(new TopicPartition("orders", 0), 0, 200)).hasSize(200);
-                admin.createTopics(List.of(new NewTopic("payments", 6, (short) 3))).all().get();
+                assertThat(clients.read(new TopicPartition("orders", 0), 0, 200))
+                        .hasSize(200);
+                admin.createTopics(List.of(new NewTopic("payments", 6, (short) 3)))
+                        .all()
+                        .get();
                 TopicDescription payments = describe(admin, "payments");
-                assertThat(payments.partitions()).extracting(partition -> partition.leader().id()).contains(2, 3);
-                assertThat(admin.describeCluster().nodes().get()).extracting(Node::id).containsExactlyInAnyOrder(1, 2, 3);
+                assertThat(payments.partitions())
+                        .extracting(partition -> partition.leader().id())
+                        .contains(2, 3);
+                assertThat(admin.describeCluster().nodes().get())
+                        .extracting(Node::id)
+                        .containsExactlyInAnyOrder(1, 2, 3);
             }
         }
     }
@@ -169,28 +207,48 @@ class SeveralNodesJoinTest {
         TopicPartition orders = new TopicPartition("orders", 0);
         clients.createTopic("orders", 1, Map.of());
         Duration timeout = Duration.ofSeconds(20);
-        try (LogWriter writer = first.localLogs().writer("copier", "copier").orElseThrow(); Admin admin = clients.admin()) {
+        try (LogWriter writer = first.localLogs().writer("copier", "copier").orElseThrow();
+                Admin admin = clients.admin()) {
             Producer producer = writer.open(timeout).get();
-            writer.append(List.of(LocalWriterTest.batch(orders, producer, 0, "kept")), timeout).get();
+            writer.append(List.of(LocalWriterTest.batch(orders, producer, 0, "kept")), timeout)
+                    .get();
             Producer next = writer.end(producer, true).get();
-            writer.append(List.of(LocalWriterTest.batch(orders, next, 0, "lost")), timeout).get();
+            writer.append(List.of(LocalWriterTest.batch(orders, next, 0, "lost")), timeout)
+                    .get();
             BrokerServer second = start(Map.of("cluster.join", first.advertised()));
             start(Map.of("cluster.join", first.advertised()));
             await(() -> admin.describeCluster().nodes().get().size() == 3);
-            admin.alterPartitionReassignments(Map.of(orders, Optional.of(new NewPartitionReassignment(List.of(second.nodeId()))))).all().get();
+            admin.alterPartitionReassignments(
+                            Map.of(orders, Optional.of(new NewPartitionReassignment(List.of(second.nodeId())))))
+                    .all()
+                    .get();
             await(() -> {
-                Node leader = admin.describeTopics(Set.of("orders")).allTopicNames().get().get("orders").partitions().getFirst().leader();
+                Node leader = admin.describeTopics(Set.of("orders"))
+                        .allTopicNames()
+                        .get()
+                        .get("orders")
+                        .partitions()
+                        .getFirst()
+                        .leader();
                 return leader != null && leader.id() == second.nodeId();
             });
 
-            assertThat(writer.append(List.of(LocalWriterTest.batch(orders, next, 1, "lost")), timeout).get()).singleElement()
-                    .extracting(Appended::error).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
-            try (LogWriter newWriter = first.localLogs().writer("copier", "copier").orElseThrow()) {
+            assertThat(writer.append(List.of(LocalWriterTest.batch(orders, next, 1, "lost")), timeout)
+                            .get())
+                    .singleElement()
+                    .extracting(Appended::error)
+                    .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+            try (LogWriter newWriter =
+                    first.localLogs().writer("copier", "copier").orElseThrow()) {
                 Producer opened = newWriter.open(timeout).get();
-                newWriter.append(List.of(LocalWriterTest.batch(orders, opened, 0, "new")), timeout).get();
+                newWriter
+                        .append(List.of(LocalWriterTest.batch(orders, opened, 0, "new")), timeout)
+                        .get();
                 newWriter.end(opened, true).get();
             }
-            assertThat(clients.read(orders, 0, 2, "isolation.level", "read_committed")).extracting(ConsumerRecord::value).containsExactly("kept", "new");
+            assertThat(clients.read(orders, 0, 2, "isolation.level", "read_committed"))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("kept", "new");
         }
     }
 }

@@ -30,10 +30,25 @@ final class TestCertificateAuthority {
     }
 
     private void keytool(String alias, String name, String... options) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", alias, "-dname", "CN=" + name,
-                "-keyalg", "EC", "-storetype", "PKCS12", "-keystore", store.toString(), "-storepass", PASSWORD));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-genkeypair",
+                "-alias",
+                alias,
+                "-dname",
+                "CN=" + name,
+                "-keyalg",
+                "EC",
+                "-storetype",
+                "PKCS12",
+                "-keystore",
+                store.toString(),
+                "-storepass",
+                PASSWORD));
         // Most of keytool's time goes into protecting the store, and into a compiler that never pays off.
-        Stream.of("keyPbe", "certPbe", "mac").map("-J-Dkeystore.pkcs12.%sIterationCount=1"::formatted).forEach(command::add);
+        Stream.of("keyPbe", "certPbe", "mac")
+                .map("-J-Dkeystore.pkcs12.%sIterationCount=1"::formatted)
+                .forEach(command::add);
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(List.of(options));
         Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -42,7 +57,8 @@ final class TestCertificateAuthority {
     }
 
     /** Returns settings that name two files: the certificate followed by the CA's, and the private key. */
-    Map<String, String> sign(String alias, String name, String... options) throws IOException, InterruptedException, GeneralSecurityException {
+    Map<String, String> sign(String alias, String name, String... options)
+            throws IOException, InterruptedException, GeneralSecurityException {
         List<String> extensions = new ArrayList<>(List.of("-signer", "ca", "-ext", "san=dns:localhost,ip:127.0.0.1"));
         extensions.addAll(List.of(options));
         keytool(alias, name, extensions.toArray(String[]::new));
@@ -54,11 +70,15 @@ final class TestCertificateAuthority {
             chain.append(pem("CERTIFICATE", link.getEncoded()));
         }
         Files.writeString(certificate, chain);
-        Files.writeString(key, pem("PRIVATE KEY", keys.getKey(alias, PASSWORD.toCharArray()).getEncoded()));
+        Files.writeString(
+                key,
+                pem("PRIVATE KEY", keys.getKey(alias, PASSWORD.toCharArray()).getEncoded()));
         return Map.of("ssl.certificate", certificate.toString(), "ssl.key", key.toString());
     }
 
     private static String pem(String label, byte[] content) {
-        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + label + "-----\n";
+        return "-----BEGIN " + label + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + label
+                + "-----\n";
     }
 }

@@ -52,7 +52,12 @@ class TopicDefaultsTest {
             new Default("log.index.size.max.bytes", "segment.index.bytes", "61", "62", "63"),
             new Default("log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms", "71", "72", "73"),
             new Default("log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms", "81", "82", "83"),
-            new Default("log.message.timestamp.type", "message.timestamp.type", "LogAppendTime", "CreateTime", "LogAppendTime"),
+            new Default(
+                    "log.message.timestamp.type",
+                    "message.timestamp.type",
+                    "LogAppendTime",
+                    "CreateTime",
+                    "LogAppendTime"),
             new Default("log.retention.bytes", "retention.bytes", "91", "92", "93"),
             new Default("log.retention.ms", "retention.ms", "101", "102", "103"),
             new Default("log.roll.jitter.ms", "segment.jitter.ms", "111", "112", "113"),
@@ -115,20 +120,33 @@ class TopicDefaultsTest {
     @Test
     void aDefaultForAFeatureThatDoesNotExistIsRejectedAtEveryLevel() {
         start(Map.of());
-        Map.of("log.local.retention.bytes", "5", "log.local.retention.ms", "5", "log.preallocate", "true",
-                "log.remote.copy.lag.bytes", "5", "log.remote.copy.lag.ms", "5").forEach((key, value) -> {
-            assertThatThrownBy(() -> NodeSettings.of(Map.of(key, value))).hasMessageContaining("leave it at");
-            for (String node : List.of("", "1")) {
-                assertThatThrownBy(() -> alter(ConfigResource.Type.BROKER, node, Map.of(key, value))).hasMessageContaining("leave it at");
-            }
-        });
+        Map.of(
+                        "log.local.retention.bytes",
+                        "5",
+                        "log.local.retention.ms",
+                        "5",
+                        "log.preallocate",
+                        "true",
+                        "log.remote.copy.lag.bytes",
+                        "5",
+                        "log.remote.copy.lag.ms",
+                        "5")
+                .forEach((key, value) -> {
+                    assertThatThrownBy(() -> NodeSettings.of(Map.of(key, value)))
+                            .hasMessageContaining("leave it at");
+                    for (String node : List.of("", "1")) {
+                        assertThatThrownBy(() -> alter(ConfigResource.Type.BROKER, node, Map.of(key, value)))
+                                .hasMessageContaining("leave it at");
+                    }
+                });
     }
 
     private void start(Map<String, String> file) {
         BrokerConfig config = BrokerConfig.with(directory, file);
         NodeSettings settings = config.settings();
         store = LogStore.open(directory.resolve("logs"), config.logs(settings), Clock.systemUTC());
-        metadata = ClusterMetadata.open("cluster", new Node(1, "localhost", 9092), directory.resolve("metadata"), store, settings);
+        metadata = ClusterMetadata.open(
+                "cluster", new Node(1, "localhost", 9092), directory.resolve("metadata"), store, settings);
     }
 
     private void alter(ConfigResource.Type type, String name, Map<String, String> config) {
@@ -140,6 +158,7 @@ class TopicDefaultsTest {
     }
 
     private static Map<String, String> values(int level, Function<Default, String> name) {
-        return DEFAULTS.stream().collect(Collectors.toMap(name, setting -> setting.values().get(level)));
+        return DEFAULTS.stream()
+                .collect(Collectors.toMap(name, setting -> setting.values().get(level)));
     }
 }

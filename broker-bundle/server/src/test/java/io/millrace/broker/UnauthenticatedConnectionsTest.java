@@ -24,14 +24,18 @@ class UnauthenticatedConnectionsTest {
     @Test
     void theOldestConnectionsAreClosedAtTheLimit(@TempDir Path data) throws IOException {
         List<Socket> clients = new ArrayList<>();
-        try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0")))) {
-            int port = Integer.parseInt(broker.advertised().substring(broker.advertised().lastIndexOf(':') + 1));
+        try (BrokerServer broker =
+                BrokerServer.start(BrokerConfig.with(data, Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0")))) {
+            int port = Integer.parseInt(
+                    broker.advertised().substring(broker.advertised().lastIndexOf(':') + 1));
             for (int i = 0; i < MAX_CONNECTIONS + EXCESS; i++) {
                 clients.add(new Socket("127.0.0.1", port));
             }
             for (Socket oldest : clients.subList(0, EXCESS)) {
                 oldest.setSoTimeout(5_000);
-                assertThat(oldest.getInputStream().read()).as("the connection is closed").isEqualTo(-1);
+                assertThat(oldest.getInputStream().read())
+                        .as("the connection is closed")
+                        .isEqualTo(-1);
             }
             Socket newest = clients.getLast();
             newest.setSoTimeout(100);

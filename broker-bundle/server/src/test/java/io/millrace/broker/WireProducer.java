@@ -45,12 +45,15 @@ final class WireProducer implements AutoCloseable {
     WireProducer(String address, String transactionalId) throws IOException {
         this.wire = new WireClient(address);
         this.transactionalId = transactionalId;
-        FindCoordinatorRequestData find = new FindCoordinatorRequestData().setKey(transactionalId).setKeyType((byte) 1);
+        FindCoordinatorRequestData find =
+                new FindCoordinatorRequestData().setKey(transactionalId).setKeyType((byte) 1);
         succeed(() -> ((FindCoordinatorResponseData) wire.call(ApiKeys.FIND_COORDINATOR, 3, find)).errorCode());
-        InitProducerIdRequestData init =
-                new InitProducerIdRequestData().setTransactionalId(transactionalId).setTransactionTimeoutMs(600_000);
+        InitProducerIdRequestData init = new InitProducerIdRequestData()
+                .setTransactionalId(transactionalId)
+                .setTransactionTimeoutMs(600_000);
         succeed(() -> {
-            InitProducerIdResponseData response = (InitProducerIdResponseData) wire.call(ApiKeys.INIT_PRODUCER_ID, 4, init);
+            InitProducerIdResponseData response =
+                    (InitProducerIdResponseData) wire.call(ApiKeys.INIT_PRODUCER_ID, 4, init);
             producerId = response.producerId();
             epoch = response.producerEpoch();
             return response.errorCode();
@@ -62,35 +65,61 @@ final class WireProducer implements AutoCloseable {
                 .setV3AndBelowTransactionalId(transactionalId)
                 .setV3AndBelowProducerId(producerId)
                 .setV3AndBelowProducerEpoch(epoch);
-        request.v3AndBelowTopics().add(new AddPartitionsToTxnTopic().setName(transactionalId).setPartitions(List.of(partition)));
+        request.v3AndBelowTopics()
+                .add(new AddPartitionsToTxnTopic().setName(transactionalId).setPartitions(List.of(partition)));
         succeed(() -> ((AddPartitionsToTxnResponseData) wire.call(ApiKeys.ADD_PARTITIONS_TO_TXN, 3, request))
-                .resultsByTopicV3AndBelow().find(transactionalId).resultsByPartition().find(partition).partitionErrorCode());
+                .resultsByTopicV3AndBelow()
+                .find(transactionalId)
+                .resultsByPartition()
+                .find(partition)
+                .partitionErrorCode());
     }
 
     void produce(int version, int partition, String value) throws IOException {
         int sequence = sequences.merge(partition, 1, Integer::sum) - 1;
-        send(version, transactionalId, partition, MemoryRecords.withTransactionalRecords(
-                Compression.NONE, producerId, epoch, sequence, new SimpleRecord(value.getBytes(UTF_8))));
+        send(
+                version,
+                transactionalId,
+                partition,
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE, producerId, epoch, sequence, new SimpleRecord(value.getBytes(UTF_8))));
     }
 
     /** Uses the producer id outside of transactions, with an epoch that the coordinator has not assigned. */
     void produceWithLaterEpoch(int partition) throws IOException {
-        send(9, null, partition, MemoryRecords.withIdempotentRecords(
-                Compression.NONE, producerId, (short) (epoch + 5), 0, new SimpleRecord(new byte[0])));
+        send(
+                9,
+                null,
+                partition,
+                MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, producerId, (short) (epoch + 5), 0, new SimpleRecord(new byte[0])));
     }
 
     private void send(int version, String id, int partition, MemoryRecords records) throws IOException {
-        ProduceRequestData request = new ProduceRequestData().setTransactionalId(id).setAcks((short) -1).setTimeoutMs(30_000);
-        request.topicData().add(new TopicProduceData()
-                .setName(transactionalId)
-                .setPartitionData(List.of(new PartitionProduceData().setIndex(partition).setRecords(records))));
+        ProduceRequestData request = new ProduceRequestData()
+                .setTransactionalId(id)
+                .setAcks((short) -1)
+                .setTimeoutMs(30_000);
+        request.topicData()
+                .add(new TopicProduceData()
+                        .setName(transactionalId)
+                        .setPartitionData(List.of(
+                                new PartitionProduceData().setIndex(partition).setRecords(records))));
         succeed(() -> ((ProduceResponseData) wire.call(ApiKeys.PRODUCE, version, request))
-                .responses().iterator().next().partitionResponses().getFirst().errorCode());
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst()
+                .errorCode());
     }
 
     Errors end(int version, boolean commit) throws IOException {
         EndTxnRequestData request = new EndTxnRequestData()
-                .setTransactionalId(transactionalId).setProducerId(producerId).setProducerEpoch(epoch).setCommitted(commit);
+                .setTransactionalId(transactionalId)
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setCommitted(commit);
         return retry(() -> {
             EndTxnResponseData response = (EndTxnResponseData) wire.call(ApiKeys.END_TXN, version, request);
             if (version >= 5 && response.errorCode() == 0) {

@@ -20,7 +20,8 @@ public final class LiveCopy {
     private LiveCopy() {}
 
     /** Starts over when a file vanishes, since leaving it out could give a state that no crash leaves. */
-    public static void copy(Path source, Path target, Predicate<String> fileNames, CopyOption... options) throws IOException {
+    public static void copy(Path source, Path target, Predicate<String> fileNames, CopyOption... options)
+            throws IOException {
         for (int attempt = 1; ; attempt++) {
             List<Path> copied = new ArrayList<>();
             try {

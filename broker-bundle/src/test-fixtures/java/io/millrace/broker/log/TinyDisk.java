@@ -20,9 +20,13 @@ public final class TinyDisk implements AutoCloseable {
 
     /** Skips the test where it cannot be mounted. */
     public static TinyDisk mount(Path directory, int bytes) throws IOException, InterruptedException {
-        assumeTrue("root".equals(System.getProperty("user.name")), "a full disk is not tested: mounting a small tmpfs needs root");
+        assumeTrue(
+                "root".equals(System.getProperty("user.name")),
+                "a full disk is not tested: mounting a small tmpfs needs root");
         Files.createDirectories(directory);
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs", directory.toString()), "a full disk is not tested: a tmpfs cannot be mounted here");
+        assumeTrue(
+                run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs", directory.toString()),
+                "a full disk is not tested: a tmpfs cannot be mounted here");
         return new TinyDisk(directory);
     }
 

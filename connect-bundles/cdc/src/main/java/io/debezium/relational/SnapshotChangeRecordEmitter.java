@@ -19,7 +19,8 @@ public final class SnapshotChangeRecordEmitter<P extends Partition> extends Rela
 
     private final Object[] row;
 
-    public SnapshotChangeRecordEmitter(P partition, OffsetContext offset, Object[] row, Clock clock, RelationalDatabaseConnectorConfig config) {
+    public SnapshotChangeRecordEmitter(
+            P partition, OffsetContext offset, Object[] row, Clock clock, RelationalDatabaseConnectorConfig config) {
         super(partition, offset, clock, config);
         this.row = row;
     }
@@ -35,8 +36,12 @@ public final class SnapshotChangeRecordEmitter<P extends Partition> extends Rela
         Struct after = table.valueFromColumnData(row);
         Instant now = getClock().currentTimeAsInstant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        UncheckedStruct record = new UncheckedStruct(table.getEnvelopeSchema().schema()).set(FieldName.OPERATION, Operation.READ.code()).set(FieldName.AFTER, after)
-                .set(FieldName.SOURCE, getOffset().getSourceInfo()).set(FieldName.TIMESTAMP, now.toEpochMilli()).set(FieldName.TIMESTAMP_US, nanos / 1_000)
+        UncheckedStruct record = new UncheckedStruct(table.getEnvelopeSchema().schema())
+                .set(FieldName.OPERATION, Operation.READ.code())
+                .set(FieldName.AFTER, after)
+                .set(FieldName.SOURCE, getOffset().getSourceInfo())
+                .set(FieldName.TIMESTAMP, now.toEpochMilli())
+                .set(FieldName.TIMESTAMP_US, nanos / 1_000)
                 .set(FieldName.TIMESTAMP_NS, nanos);
         receiver.changeRecord(getPartition(), table, Operation.READ, key, record, getOffset(), null);
     }

@@ -16,7 +16,8 @@ final class ConnectorDetails {
 
     static Map<String, Object> of(Map<String, String> properties) {
         Map<String, Object> details = new LinkedHashMap<>();
-        Optional<RunningCapture> running = RunningCapture.find(CaptureConfig.name(properties).connector());
+        Optional<RunningCapture> running =
+                RunningCapture.find(CaptureConfig.name(properties).connector());
         details.put("database", Sql.address(properties));
         details.put("task", running.map(RunningCapture::phase).orElse("does not run"));
         try (PostgresConnection postgres = Sql.connect(properties)) {
@@ -28,10 +29,13 @@ final class ConnectorDetails {
         return details;
     }
 
-    private static void addServerDetails(Connection connection, Map<String, String> properties, Map<String, Object> details) throws SQLException {
+    private static void addServerDetails(
+            Connection connection, Map<String, String> properties, Map<String, Object> details) throws SQLException {
         Publication publication = Publication.of(connection, properties.get("publication.name"));
         Selection selection = ServerCheck.selection(connection, properties, publication);
-        details.put("tables", selection.tables().stream().map(table -> table.name().quoted()).toList());
+        details.put(
+                "tables",
+                selection.tables().stream().map(table -> table.name().quoted()).toList());
         Map<String, Object> leftOut = new LinkedHashMap<>();
         selection.leftOut().forEach((table, reason) -> leftOut.put(table.quoted(), reason));
         details.put("left_out", leftOut);
@@ -40,7 +44,12 @@ final class ConnectorDetails {
             Map<String, Object> slotDetails = new LinkedHashMap<>();
             slotDetails.put("name", properties.get("slot.name"));
             Optional<ReplicationSlot> slot = ReplicationSlot.find(connection, properties.get("slot.name"));
-            slotDetails.put("state", slot.map(existing -> existing.lost() ? "lost" : existing.reader() == null ? "inactive" : "read by " + existing.reader()).orElse("does not exist"));
+            slotDetails.put(
+                    "state",
+                    slot.map(existing -> existing.lost()
+                                    ? "lost"
+                                    : existing.reader() == null ? "inactive" : "read by " + existing.reader())
+                            .orElse("does not exist"));
             slotDetails.put("kept_bytes", slot.map(ReplicationSlot::kept).orElse(0L));
             slotDetails.put("behind_bytes", slot.map(ReplicationSlot::behind).orElse(0L));
             details.put("slot", slotDetails);

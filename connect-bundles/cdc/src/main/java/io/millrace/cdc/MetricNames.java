@@ -19,7 +19,9 @@ public final class MetricNames {
     public static void register(String connector, Map<String, String> debezium) {
         String prefix = debezium.getOrDefault("topic.prefix", "");
         PREFIXES.put(connector, prefix);
-        if (PREFIXES.entrySet().stream().anyMatch(other -> !other.getKey().equals(connector) && other.getValue().equals(prefix))) {
+        if (PREFIXES.entrySet().stream()
+                .anyMatch(other ->
+                        !other.getKey().equals(connector) && other.getValue().equals(prefix))) {
             debezium.putIfAbsent(TAGS, "connector=" + new CaptureName("", connector).own());
         }
     }

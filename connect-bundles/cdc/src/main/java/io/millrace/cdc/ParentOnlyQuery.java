@@ -20,7 +20,10 @@ public final class ParentOnlyQuery implements SnapshotQuery {
     private Set<String> parents = Set.of();
 
     static void configure(List<Table> tables, Map<String, String> debezium) {
-        String parents = tables.stream().filter(table -> table.traits().inherited()).map(table -> quoted(table.name().schema()) + "." + quoted(table.name().table()))
+        String parents = tables.stream()
+                .filter(table -> table.traits().inherited())
+                .map(table -> quoted(table.name().schema()) + "."
+                        + quoted(table.name().table()))
                 .collect(Collectors.joining("\n"));
         if (!parents.isEmpty() && debezium.putIfAbsent("snapshot.query.mode", "custom") == null) {
             debezium.put("snapshot.query.mode.custom.name", NAME);
@@ -30,8 +33,13 @@ public final class ParentOnlyQuery implements SnapshotQuery {
 
     /** Returns the same restriction for incremental snapshots, as a signal's {@code additional-conditions}. */
     static Stream<Map<String, String>> conditions(List<Table> tables) {
-        return tables.stream().filter(table -> table.traits().inherited())
-                .map(table -> Map.of("data-collection", table.name().pattern(), "filter", "tableoid = " + table.traits().oid()));
+        return tables.stream()
+                .filter(table -> table.traits().inherited())
+                .map(table -> Map.of(
+                        "data-collection",
+                        table.name().pattern(),
+                        "filter",
+                        "tableoid = " + table.traits().oid()));
     }
 
     private static String quoted(String identifier) {
@@ -50,6 +58,9 @@ public final class ParentOnlyQuery implements SnapshotQuery {
 
     @Override
     public Optional<String> snapshotQuery(String table, List<String> columns) {
-        return columns.isEmpty() ? Optional.empty() : Optional.of("SELECT " + String.join(", ", columns) + " FROM " + (parents.contains(table) ? "ONLY " : "") + table);
+        return columns.isEmpty()
+                ? Optional.empty()
+                : Optional.of("SELECT " + String.join(", ", columns) + " FROM "
+                        + (parents.contains(table) ? "ONLY " : "") + table);
     }
 }

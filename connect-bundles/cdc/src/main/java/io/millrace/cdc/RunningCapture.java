@@ -79,7 +79,11 @@ final class RunningCapture {
             return phase;
         }
         SnapshotNotifications notifications = SnapshotNotifications.of(reader);
-        return notifications.isInitialSnapshotRunning() ? "reads the initial snapshot" : notifications.isIncrementalSnapshotRunning() ? "reads changes and an incremental snapshot" : "reads changes";
+        return notifications.isInitialSnapshotRunning()
+                ? "reads the initial snapshot"
+                : notifications.isIncrementalSnapshotRunning()
+                        ? "reads changes and an incremental snapshot"
+                        : "reads changes";
     }
 
     List<Map<String, Object>> notifications() {
@@ -90,13 +94,17 @@ final class RunningCapture {
     /** Whether an incremental snapshot is running or requested. */
     boolean hasIncrementalSnapshot() {
         BaseSourceTask<?, ?> reader = debezium;
-        return reader != null && (StreamSignals.of(reader).hasPending() || SnapshotNotifications.of(reader).isIncrementalSnapshotRunning());
+        return reader != null
+                && (StreamSignals.of(reader).hasPending()
+                        || SnapshotNotifications.of(reader).isIncrementalSnapshotRunning());
     }
 
     /** Whether the task is streaming changes with the current set of tables. */
     boolean isStreaming() {
         BaseSourceTask<?, ?> reader = debezium;
-        return reader != null && !restartRequested && !SnapshotNotifications.of(reader).isInitialSnapshotRunning();
+        return reader != null
+                && !restartRequested
+                && !SnapshotNotifications.of(reader).isInitialSnapshotRunning();
     }
 
     int completedSnapshots() {
@@ -134,7 +142,8 @@ final class RunningCapture {
     String signal(String type, String data, long lsn) {
         BaseSourceTask<?, ?> reader = debezium;
         if (reader == null) {
-            throw new ConnectException("connector " + connector + " is not streaming changes yet: it " + phase() + "; retry later");
+            throw new ConnectException(
+                    "connector " + connector + " is not streaming changes yet: it " + phase() + "; retry later");
         }
         String id = UUID.randomUUID().toString();
         StreamSignals.of(reader).send(new SignalRecord(id, type, data, Map.of()), lsn);

@@ -19,7 +19,9 @@ final class ServerChanges {
         this.properties = properties;
     }
 
-    static List<String> of(Connection connection, Map<String, String> properties, Publication publication, Selection selection) throws SQLException {
+    static List<String> of(
+            Connection connection, Map<String, String> properties, Publication publication, Selection selection)
+            throws SQLException {
         ServerChanges changes = new ServerChanges(connection, properties);
         changes.describeSnapshot(selection);
         if (CaptureConfig.publishes(properties)) {
@@ -37,28 +39,39 @@ final class ServerChanges {
     private void describeSnapshot(Selection selection) {
         if (Position.takesRows(properties)) {
             long rows = selection.leaves().stream().mapToLong(Table::rows).sum();
-            effects.add("the initial snapshot reads " + names(selection.tables()) + (rows == 0 ? "" : " (about " + rows + " rows)")
-                    + " in one transaction; it blocks no writer, but VACUUM cannot remove newer dead rows until it ends");
+            effects.add("the initial snapshot reads " + names(selection.tables())
+                    + (rows == 0 ? "" : " (about " + rows + " rows)")
+                    + " in one transaction; it blocks no writer, but VACUUM cannot remove newer dead rows"
+                    + " until it ends");
         }
     }
 
     private void describePublication(Publication publication, Selection selection) {
         List<String> statements = publication.changes(selection, CaptureConfig.ownsPublication(properties));
-        effects.add("publication " + publication.name() + " publishes the changes of the captured tables" + (statements.isEmpty() ? "" : "; the connector runs these statements, which block no writer: "
-                + String.join("; ", statements)));
+        effects.add("publication " + publication.name() + " publishes the changes of the captured tables"
+                + (statements.isEmpty()
+                        ? ""
+                        : "; the connector runs these statements, which block no writer: "
+                                + String.join("; ", statements)));
         if (PublishedOperations.of(properties).needIdentity()) {
-            effects.add("the server rejects UPDATE and DELETE on a published table that loses its primary key and has no replica identity");
+            effects.add(
+                    "the server rejects UPDATE and DELETE on a published table that loses its primary key and has no"
+                            + " replica identity");
         }
     }
 
     private void describeReplicaIdentity(Selection selection) {
         if (properties.containsKey("replica.identity.autoset.values")) {
-            effects.add("replica identities are set according to replica.identity.autoset.values with ALTER TABLE, which blocks writers briefly");
+            effects.add(
+                    "replica identities are set according to replica.identity.autoset.values with ALTER TABLE, which"
+                            + " blocks writers briefly");
             return;
         }
-        List<Table> keysOnly = selection.leaves().stream().filter(table -> !table.whole()).toList();
+        List<Table> keysOnly =
+                selection.leaves().stream().filter(table -> !table.whole()).toList();
         if (!keysOnly.isEmpty() && PublishedOperations.of(properties).needIdentity()) {
-            effects.add("replica identities are not changed: update and delete events of " + names(keysOnly) + " contain only the key of the old row;"
+            effects.add("replica identities are not changed: update and delete events of " + names(keysOnly)
+                    + " contain only the key of the old row;"
                     + " ALTER TABLE name REPLICA IDENTITY FULL adds the other columns, and increases the WAL volume");
         }
     }
@@ -68,19 +81,30 @@ final class ServerChanges {
         boolean exists = ReplicationSlot.find(connection, slot).isPresent();
         String limit = Sql.text(connection, "SELECT current_setting('max_slot_wal_keep_size', true)");
         SlotLimits limits = SlotLimits.of(properties);
-        effects.add("replication slot " + slot + (exists ? " already exists" : " is created") + "; the server retains WAL on disk until the connector has read it, even while the connector is"
-                + " stopped or the node is down, " + (limit == null || limit.equals("-1") ? "without limit (max_slot_wal_keep_size = -1)" : "up to max_slot_wal_keep_size = " + limit)
+        effects.add("replication slot " + slot + (exists ? " already exists" : " is created")
+                + "; the server retains WAL on disk until the connector has read it, even while the connector is"
+                + " stopped or the node is down, "
+                + (limit == null || limit.equals("-1")
+                        ? "without limit (max_slot_wal_keep_size = -1)"
+                        : "up to max_slot_wal_keep_size = " + limit)
                 + "; " + limits);
     }
 
     private void describeDeletion() {
-        effects.add(CaptureConfig.keepsOnDelete(properties) ? "the slot and the publication remain when the connector is deleted (" + CaptureConfig.ON_DELETE + "=keep)"
-                : "the objects that the connector created are dropped when it is deleted (" + CaptureConfig.ON_DELETE + "=drop)");
+        effects.add(
+                CaptureConfig.keepsOnDelete(properties)
+                        ? "the slot and the publication remain when the connector is deleted ("
+                                + CaptureConfig.ON_DELETE + "=keep)"
+                        : "the objects that the connector created are dropped when it is deleted ("
+                                + CaptureConfig.ON_DELETE + "=drop)");
     }
 
     private static String names(List<Table> tables) {
         int maxNames = 5;
-        return tables.stream().limit(maxNames).map(table -> table.name().quoted()).collect(Collectors.joining(", "))
+        return tables.stream()
+                        .limit(maxNames)
+                        .map(table -> table.name().quoted())
+                        .collect(Collectors.joining(", "))
                 + (tables.size() > maxNames ? " and " + (tables.size() - maxNames) + " more" : "");
     }
 }

@@ -23,9 +23,13 @@ final class Signal {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TABLES = "data-collections";
     private static final String CONDITIONS = "additional-conditions";
-    private static final Set<String> TYPES = Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
+    private static final Set<String> TYPES =
+            Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
     /** The current LSN. The WAL up to it contains every schema change that queries can see now. */
-    private static final String CURRENT_LSN = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn)::text";
+    private static final String CURRENT_LSN =
+            "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END -"
+                    + " '0/0'::pg_lsn)::text";
+
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(300);
 
     private Signal() {}
@@ -37,7 +41,8 @@ final class Signal {
     static Map<String, Object> send(Map<String, String> properties, Map<String, Object> signal) {
         String type = String.valueOf(signal.getOrDefault("type", "execute-snapshot"));
         if (!TYPES.contains(type)) {
-            throw new ConfigException("unknown signal type " + type + "; use one of " + TYPES.stream().sorted().collect(Collectors.joining(", ")));
+            throw new ConfigException("unknown signal type " + type + "; use one of "
+                    + TYPES.stream().sorted().collect(Collectors.joining(", ")));
         }
         Object rawData = signal.getOrDefault("data", Map.of());
         if (!(rawData instanceof Map<?, ?> fields)) {
@@ -46,23 +51,32 @@ final class Signal {
         Map<Object, Object> data = new LinkedHashMap<>(fields);
         CaptureName name = CaptureConfig.name(properties);
         RunningCapture running = RunningCapture.find(name.connector())
-                .orElseThrow(() -> new ConnectException("connector " + name.connector() + " has no running task; start it first"));
+                .orElseThrow(() ->
+                        new ConnectException("connector " + name.connector() + " has no running task; start it first"));
         try (PostgresConnection postgres = Sql.connect(properties)) {
             long lsn = 0;
             if (type.equals("execute-snapshot")) {
                 lsn = Long.parseLong(Sql.text(postgres.connection(), CURRENT_LSN));
                 data.putIfAbsent("type", "incremental");
-                Selection selection = ServerCheck.selection(postgres.connection(), properties, Publication.of(postgres.connection(), properties.get("publication.name")));
-                List<Table.Name> tables = tables(data.get(TABLES), selection, Tables.of(postgres.connection()), properties);
+                Selection selection = ServerCheck.selection(
+                        postgres.connection(),
+                        properties,
+                        Publication.of(postgres.connection(), properties.get("publication.name")));
+                List<Table.Name> tables =
+                        tables(data.get(TABLES), selection, Tables.of(postgres.connection()), properties);
                 // Debezium takes the first condition for a table, so the user's come first.
-                List<Object> conditions = new ArrayList<>(data.get(CONDITIONS) instanceof List<?> userConditions ? userConditions : List.of());
-                if (conditions.addAll(ParentOnlyQuery.conditions(selection.tables()).toList())) {
+                List<Object> conditions = new ArrayList<>(
+                        data.get(CONDITIONS) instanceof List<?> userConditions ? userConditions : List.of());
+                if (conditions.addAll(
+                        ParentOnlyQuery.conditions(selection.tables()).toList())) {
                     data.put(CONDITIONS, conditions);
                 }
                 data.put(TABLES, tables.stream().map(Table.Name::pattern).toList());
             }
             String id = running.signal(type, JSON.writeValueAsString(data), lsn);
-            Thread.ofVirtual().name("capture-snapshot-heartbeats-" + name.connector()).start(() -> writeHeartbeats(properties, running));
+            Thread.ofVirtual()
+                    .name("capture-snapshot-heartbeats-" + name.connector())
+                    .start(() -> writeHeartbeats(properties, running));
             return Map.of("id", id, "type", type);
         } catch (SQLException e) {
             throw new ConnectException("cannot query " + Sql.address(properties) + ": " + e.getMessage(), e);
@@ -71,16 +85,22 @@ final class Signal {
         }
     }
 
-    private static List<Table.Name> tables(Object requested, Selection selection, Tables all, Map<String, String> properties) {
+    private static List<Table.Name> tables(
+            Object requested, Selection selection, Tables all, Map<String, String> properties) {
         List<Table.Name> captured = selection.tables().stream().map(Table::name).toList();
         if (requested == null) {
             return captured;
         }
-        String list = requested instanceof List<?> names ? names.stream().map(String::valueOf).collect(Collectors.joining(",")) : requested.toString();
-        Set<Table.Name> named = TableList.of(list, properties.get("database.dbname"), all).named();
+        String list = requested instanceof List<?> names
+                ? names.stream().map(String::valueOf).collect(Collectors.joining(","))
+                : requested.toString();
+        Set<Table.Name> named =
+                TableList.of(list, properties.get("database.dbname"), all).named();
         for (Table.Name table : named) {
             if (!captured.contains(table)) {
-                throw new ConfigException("table " + table.quoted() + " is not captured by this connector; add it to the tables setting, which also takes a snapshot of it");
+                throw new ConfigException("table " + table.quoted()
+                        + " is not captured by this connector; add it to the tables setting, which also takes"
+                        + " a snapshot of it");
             }
         }
         if (named.isEmpty()) {
@@ -106,7 +126,10 @@ final class Signal {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (SQLException | ConnectException e) {
-            LOG.debug("cannot write heartbeats to {}; the incremental snapshot continues with the next change", Sql.address(properties), e);
+            LOG.debug(
+                    "cannot write heartbeats to {}; the incremental snapshot continues with the next change",
+                    Sql.address(properties),
+                    e);
         }
     }
 }

@@ -31,6 +31,7 @@ final class SilentChanges {
     private final String connector;
     /** The task that the snapshot was requested from, and its count of completed snapshots at that time. */
     private RunningCapture requestedFrom;
+
     private int completedBefore;
     private int checks;
     private boolean completed;
@@ -41,9 +42,18 @@ final class SilentChanges {
     }
 
     /** Adds notes for tables that have none, so that DDL before the first check is detected. */
-    static List<String> withNewTables(Connection connection, List<String> notes, Selection selection) throws SQLException {
-        Set<String> withColumns = notes.stream().map(TableColumns::parse).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
-        Set<String> withParts = notes.stream().map(TableParts::parse).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
+    static List<String> withNewTables(Connection connection, List<String> notes, Selection selection)
+            throws SQLException {
+        Set<String> withColumns = notes.stream()
+                .map(TableColumns::parse)
+                .filter(Objects::nonNull)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        Set<String> withParts = notes.stream()
+                .map(TableParts::parse)
+                .filter(Objects::nonNull)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
         Map<Table.Name, TableColumns> columns = TableColumns.of(connection);
         Tables all = Tables.of(connection);
         List<String> lines = new ArrayList<>(notes);
@@ -59,8 +69,11 @@ final class SilentChanges {
     }
 
     /** @return whether another check is needed even if the catalog does not change */
-    boolean check(Connection connection, RunningCapture running, Publication publication, Selection selection) throws SQLException {
-        if (!running.isStreaming() || !publication.changeable() || !publication.awaited(selection).isEmpty()) {
+    boolean check(Connection connection, RunningCapture running, Publication publication, Selection selection)
+            throws SQLException {
+        if (!running.isStreaming()
+                || !publication.changeable()
+                || !publication.awaited(selection).isEmpty()) {
             return true;
         }
         if (Sql.isTrue(connection, Publication.STANDBY)) {
@@ -91,7 +104,10 @@ final class SilentChanges {
         for (Map.Entry<Table.Name, TableColumns> table : current.entrySet()) {
             TableColumns before = known.get(table.getKey().quoted());
             if (before != null && table.getValue().changesRows(before)) {
-                LOG.info("connector {} takes a new snapshot of {}: a column change has changed its rows", connector, table.getKey().quoted());
+                LOG.info(
+                        "connector {} takes a new snapshot of {}: a column change has changed its rows",
+                        connector,
+                        table.getKey().quoted());
                 added |= pending.add(table.getKey().quoted());
                 // A snapshot in progress may have read the old rows.
                 requestedFrom = null;
@@ -99,19 +115,40 @@ final class SilentChanges {
         }
         Tables all = Tables.of(connection);
         for (Table table : selection.tables()) {
-            if (gainedRows(connection, running, table, all, knownParts.remove(table.name().quoted()))) {
-                LOG.info("connector {} takes a new snapshot of {}: a partition with rows was attached", connector, table.name().quoted());
+            if (gainedRows(
+                    connection,
+                    running,
+                    table,
+                    all,
+                    knownParts.remove(table.name().quoted()))) {
+                LOG.info(
+                        "connector {} takes a new snapshot of {}: a partition with rows was attached",
+                        connector,
+                        table.name().quoted());
                 added |= pending.add(table.name().quoted());
                 requestedFrom = null;
             }
         }
         all.all().keySet().forEach(table -> knownParts.remove(table.quoted()));
-        knownParts.keySet().forEach(table -> running.warnings().add(Warnings.rowsRemain("table " + table + " was dropped or renamed")));
-        pending.retainAll(selection.tables().stream().map(table -> table.name().quoted()).collect(Collectors.toSet()));
-        List<String> notes = Stream.of(pending.stream().map(table -> PENDING_PREFIX + table), current.entrySet().stream().map(table -> table.getValue().line(table.getKey())),
-                selection.tables().stream().map(table -> TableParts.of(table, all).line(table.name()))).flatMap(lines -> lines).toList();
+        knownParts
+                .keySet()
+                .forEach(table ->
+                        running.warnings().add(Warnings.rowsRemain("table " + table + " was dropped or renamed")));
+        pending.retainAll(
+                selection.tables().stream().map(table -> table.name().quoted()).collect(Collectors.toSet()));
+        List<String> notes = Stream.of(
+                        pending.stream().map(table -> PENDING_PREFIX + table),
+                        current.entrySet().stream()
+                                .map(table -> table.getValue().line(table.getKey())),
+                        selection.tables().stream()
+                                .map(table -> TableParts.of(table, all).line(table.name())))
+                .flatMap(lines -> lines)
+                .toList();
         if (!notes.equals(publication.notes())) {
-            Sql.run(connection, Publication.commented(publication.name(), Publication.comment(publication.mark(), List.of(), notes)));
+            Sql.run(
+                    connection,
+                    Publication.commented(
+                            publication.name(), Publication.comment(publication.mark(), List.of(), notes)));
         }
         if (!pending.isEmpty() && (added || requestedFrom != running)) {
             requestSnapshot(running, pending);
@@ -124,13 +161,19 @@ final class SilentChanges {
      *
      * @param before null if the table was not captured before
      */
-    private static boolean gainedRows(Connection connection, RunningCapture running, Table table, Tables all, TableParts before) throws SQLException {
+    private static boolean gainedRows(
+            Connection connection, RunningCapture running, Table table, Tables all, TableParts before)
+            throws SQLException {
         if (before == null) {
             return false;
         }
         if (!TableParts.of(table, all).oids().containsAll(before.oids())) {
-            running.warnings().add(Warnings.rowsRemain(table.partitioned() ? "a partition of " + table.name().quoted() + " was dropped or detached"
-                    : "table " + table.name().quoted() + " was replaced by another table of the same name"));
+            running.warnings()
+                    .add(Warnings.rowsRemain(
+                            table.partitioned()
+                                    ? "a partition of " + table.name().quoted() + " was dropped or detached"
+                                    : "table " + table.name().quoted()
+                                            + " was replaced by another table of the same name"));
         }
         for (Table leaf : table.partitioned() ? all.leaves(table) : List.<Table>of()) {
             if (!before.oids().contains(leaf.traits().oid()) && TableParts.hadRowsWhenAttached(connection, leaf, all)) {
@@ -158,7 +201,9 @@ final class SilentChanges {
     private void requestSnapshot(RunningCapture running, Set<String> tables) {
         try {
             completedBefore = running.completedSnapshots();
-            Signal.send(properties, Map.of("type", "execute-snapshot", "data", Map.of("data-collections", List.copyOf(tables))));
+            Signal.send(
+                    properties,
+                    Map.of("type", "execute-snapshot", "data", Map.of("data-collections", List.copyOf(tables))));
             requestedFrom = running;
             checks = 0;
             completed = false;

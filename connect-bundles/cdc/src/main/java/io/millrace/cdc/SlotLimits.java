@@ -14,7 +14,9 @@ record SlotLimits(long warn, long drop) {
     private static final String[] UNITS = {"bytes", "KiB", "MiB", "GiB", "TiB"};
 
     static SlotLimits of(Map<String, String> properties) {
-        return new SlotLimits(Long.parseLong(properties.get(CaptureConfig.WARN_BYTES).strip()), Long.parseLong(properties.get(CaptureConfig.DROP_BYTES).strip()));
+        return new SlotLimits(
+                Long.parseLong(properties.get(CaptureConfig.WARN_BYTES).strip()),
+                Long.parseLong(properties.get(CaptureConfig.DROP_BYTES).strip()));
     }
 
     boolean exceeded(long retained) {
@@ -42,7 +44,11 @@ record SlotLimits(long warn, long drop) {
 
     @Override
     public String toString() {
-        return (warn > 0 ? "the node warns above " + size(warn) + " (" + CaptureConfig.WARN_BYTES + ")" : "the node never warns (" + CaptureConfig.WARN_BYTES + "=0)")
-                + (drop > 0 ? " and drops the slot above " + size(drop) + " (" + CaptureConfig.DROP_BYTES + ")" : " and never drops the slot (" + CaptureConfig.DROP_BYTES + "=0)");
+        return (warn > 0
+                        ? "the node warns above " + size(warn) + " (" + CaptureConfig.WARN_BYTES + ")"
+                        : "the node never warns (" + CaptureConfig.WARN_BYTES + "=0)")
+                + (drop > 0
+                        ? " and drops the slot above " + size(drop) + " (" + CaptureConfig.DROP_BYTES + ")"
+                        : " and never drops the slot (" + CaptureConfig.DROP_BYTES + "=0)");
     }
 }

@@ -30,14 +30,17 @@ final class SlotMonitor implements AutoCloseable, MeterSource {
     private static final Duration DROP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration FORCE_STOP_DELAY = Duration.ofSeconds(2);
     private static final Duration DROP_RETRY_INTERVAL = Duration.ofMillis(100);
-    private static final Meter RETAINED_BYTES = Meter.gauge("millrace_capture_slot_kept_bytes", "Bytes of WAL that a database server retains for a connector's replication slot.");
+    private static final Meter RETAINED_BYTES = Meter.gauge(
+            "millrace_capture_slot_kept_bytes",
+            "Bytes of WAL that a database server retains for a connector's replication slot.");
 
     /** A catalog fingerprint. It changes when a table is created or its columns, key or replica identity change. */
     private static final String CATALOG_FINGERPRINT = """
-            SELECT concat_ws(' ', count(*), max(oid::bigint), count(*) FILTER (WHERE relreplident <> 'd'), (SELECT count(*) FROM pg_index WHERE indisprimary),
-                (SELECT sum(indexrelid::bigint) FROM pg_index WHERE indisreplident), (SELECT sum(inhrelid::bigint) FROM pg_inherits), sum(hashtext(relname || relreplident::text)::bigint),
-              (SELECT sum(hashtext(attname || ' ' || atttypid || ' ' || atttypmod)::bigint) FROM pg_attribute WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped))
-            FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence = 'p'""";
+        SELECT concat_ws(' ', count(*), max(oid::bigint), count(*) FILTER (WHERE relreplident <> 'd'), (SELECT count(*) FROM pg_index WHERE indisprimary),
+            (SELECT sum(indexrelid::bigint) FROM pg_index WHERE indisreplident), (SELECT sum(inhrelid::bigint) FROM pg_inherits), sum(hashtext(relname || relreplident::text)::bigint),
+          (SELECT sum(hashtext(attname || ' ' || atttypid || ' ' || atttypmod)::bigint) FROM pg_attribute WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped))
+        FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence = 'p'\
+        """;
 
     private final Map<String, String> properties;
     private final String connector;
@@ -57,9 +60,12 @@ final class SlotMonitor implements AutoCloseable, MeterSource {
         this.limits = SlotLimits.of(properties);
         this.interval = interval;
         this.silentChanges = new SilentChanges(properties);
-        this.thread = Thread.ofVirtual().name("capture-slot-monitor-" + connector).unstarted(this::run);
+        this.thread =
+                Thread.ofVirtual().name("capture-slot-monitor-" + connector).unstarted(this::run);
         Bundle bundle = FrameworkUtil.getBundle(SlotMonitor.class);
-        this.meters = bundle == null || bundle.getBundleContext() == null ? null : bundle.getBundleContext().registerService(MeterSource.class, this, null);
+        this.meters = bundle == null || bundle.getBundleContext() == null
+                ? null
+                : bundle.getBundleContext().registerService(MeterSource.class, this, null);
     }
 
     static SlotMonitor start(Map<String, String> properties) {
@@ -100,8 +106,15 @@ final class SlotMonitor implements AutoCloseable, MeterSource {
             drop(connection, slot.get());
         } else if (limits.shouldWarn(retainedBytes, warnedAt)) {
             warnedAt = retainedBytes;
-            LOG.warn("replication slot {} of connector {} retains {} of WAL on {}{}", slot.get().name(), connector, SlotLimits.size(retainedBytes), Sql.address(properties),
-                    RunningCapture.find(connector).isPresent() ? ": the connector is paused, or cannot keep up with the changes" : ": the connector is not running; start it or delete it");
+            LOG.warn(
+                    "replication slot {} of connector {} retains {} of WAL on {}{}",
+                    slot.get().name(),
+                    connector,
+                    SlotLimits.size(retainedBytes),
+                    Sql.address(properties),
+                    RunningCapture.find(connector).isPresent()
+                            ? ": the connector is paused, or cannot keep up with the changes"
+                            : ": the connector is not running; start it or delete it");
         } else if (retainedBytes < limits.warn() / 2) {
             warnedAt = 0;
         }
@@ -124,16 +137,26 @@ final class SlotMonitor implements AutoCloseable, MeterSource {
         }
         try {
             Selection selection = ServerCheck.selection(connection, properties, publication);
-            List<Table> missing = selection.tables().stream().filter(table -> !publication.covered().contains(table.name())).toList();
+            List<Table> missing = selection.tables().stream()
+                    .filter(table -> !publication.covered().contains(table.name()))
+                    .toList();
             running.warnings().conditions(selection.warnings());
-            List<Table.Name> ineligible = selection.leftOut().keySet().stream().filter(publication.listed()::contains).toList();
+            List<Table.Name> ineligible = selection.leftOut().keySet().stream()
+                    .filter(publication.listed()::contains)
+                    .toList();
             if (!ineligible.isEmpty() && publication.changeable()) {
-                running.warnings().add("the replica identity of " + ineligible + " was changed while it was captured; downstream copies may have lost a row, so compare them with the source");
+                running.warnings()
+                        .add("the replica identity of " + ineligible
+                                + " was changed while it was captured; downstream copies may have lost a row,"
+                                + " so compare them with the source");
                 running.requestRestart();
                 catalogFingerprint = "";
             } else if (!missing.isEmpty()) {
                 publication.requireRights(connection, selection, publication.changes(selection, true));
-                LOG.info("connector {} starts capturing new tables {}", connector, missing.stream().map(table -> table.name().quoted()).toList());
+                LOG.info(
+                        "connector {} starts capturing new tables {}",
+                        connector,
+                        missing.stream().map(table -> table.name().quoted()).toList());
                 running.requestRestart();
                 // The task may be starting right now with the old set of tables, so check again.
                 catalogFingerprint = "";
@@ -152,16 +175,23 @@ final class SlotMonitor implements AutoCloseable, MeterSource {
     }
 
     private void drop(Connection connection, ReplicationSlot slot) throws SQLException {
-        String reason = "replication slot " + slot.name() + " retained " + SlotLimits.size(slot.kept()) + " of WAL, more than " + CaptureConfig.DROP_BYTES + " allows";
+        String reason = "replication slot " + slot.name() + " retained " + SlotLimits.size(slot.kept())
+                + " of WAL, more than " + CaptureConfig.DROP_BYTES + " allows";
         LOG.error("connector {}: {}; dropping the slot", connector, reason);
         RunningCapture.find(connector).ifPresent(running -> running.fail(reason));
         long startNanos = System.nanoTime();
         // The task may have restarted meanwhile with a new slot of the same name.
-        for (Optional<ReplicationSlot> current = Optional.of(slot); current.isPresent() && limits.exceeded(current.get().kept()); current = ReplicationSlot.find(connection, slot.name())) {
+        for (Optional<ReplicationSlot> current = Optional.of(slot);
+                current.isPresent() && limits.exceeded(current.get().kept());
+                current = ReplicationSlot.find(connection, slot.name())) {
             if (current.get().reader() == null) {
                 ReplicationSlot.drop(connection, slot.name());
             } else if (System.nanoTime() - startNanos > DROP_TIMEOUT.toNanos()) {
-                LOG.error("connector {}: cannot drop replication slot {}, because it is in use by {}", connector, slot.name(), current.get().reader());
+                LOG.error(
+                        "connector {}: cannot drop replication slot {}, because it is in use by {}",
+                        connector,
+                        slot.name(),
+                        current.get().reader());
                 return;
             } else {
                 if (System.nanoTime() - startNanos > FORCE_STOP_DELAY.toNanos()) {

@@ -25,7 +25,8 @@ public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boo
             case "initial_only" -> new SnapshotMode(true, false, false, false);
             case "configuration_based" -> {
                 boolean rows = Boolean.parseBoolean(debezium.get(CONFIGURATION_BASED + "snapshot.data"));
-                yield new SnapshotMode(rows, Boolean.parseBoolean(debezium.get(CONFIGURATION_BASED + "start.stream")), rows, false);
+                yield new SnapshotMode(
+                        rows, Boolean.parseBoolean(debezium.get(CONFIGURATION_BASED + "start.stream")), rows, false);
             }
             case "custom" -> new SnapshotMode(false, true, false, true);
             default -> new SnapshotMode(false, true, false, false);
@@ -49,7 +50,12 @@ public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boo
      */
     public static String resnapshotWarning(String connector, String reason) {
         String path = "/connectors/" + connector;
-        return "connector " + connector + ": " + reason + "; taking a new snapshot. Rows deleted in the meantime remain in downstream copies: compare the copies with the"
-                + " source, or rebuild them: PUT " + path + "/stop, DELETE " + path + "/offsets, empty the copies, PUT " + path + "/resume";
+        return "connector " + connector + ": " + reason
+                + "; taking a new snapshot. Rows deleted in the meantime remain in downstream copies: compare the"
+                + " copies with the source, or"
+                + " rebuild"
+                + " them:"
+                + " PUT " + path + "/stop, DELETE " + path + "/offsets, empty the copies, PUT "
+                + path + "/resume";
     }
 }

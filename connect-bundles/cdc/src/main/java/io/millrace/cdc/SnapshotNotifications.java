@@ -27,11 +27,16 @@ public final class SnapshotNotifications implements NotificationChannel {
     private volatile boolean incrementalSnapshotRunning;
     /** Whether a table scan failed. Debezium still reports the snapshot as completed. */
     private volatile boolean tableFailed;
+
     private final AtomicInteger completedSnapshots = new AtomicInteger();
 
     static SnapshotNotifications of(BaseSourceTask<?, ?> task) {
-        return task.getNotificationChannels().stream().filter(SnapshotNotifications.class::isInstance).map(SnapshotNotifications.class::cast).findFirst()
-                .orElseThrow(() -> new IllegalStateException("META-INF/services does not list " + SnapshotNotifications.class.getName()));
+        return task.getNotificationChannels().stream()
+                .filter(SnapshotNotifications.class::isInstance)
+                .map(SnapshotNotifications.class::cast)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "META-INF/services does not list " + SnapshotNotifications.class.getName()));
     }
 
     boolean snapshotComplete() {
@@ -81,7 +86,8 @@ public final class SnapshotNotifications implements NotificationChannel {
             incrementalSnapshotRunning = !List.of("COMPLETED", "ABORTED").contains(notification.getType());
             if ("STARTED".equals(notification.getType())) {
                 tableFailed = false;
-            } else if ("TABLE_SCAN_COMPLETED".equals(notification.getType()) && "SQL_EXCEPTION".equals(notification.getAdditionalData().get("status"))) {
+            } else if ("TABLE_SCAN_COMPLETED".equals(notification.getType())
+                    && "SQL_EXCEPTION".equals(notification.getAdditionalData().get("status"))) {
                 tableFailed = true;
             } else if ("COMPLETED".equals(notification.getType()) && !tableFailed) {
                 completedSnapshots.incrementAndGet();
@@ -91,7 +97,11 @@ public final class SnapshotNotifications implements NotificationChannel {
         entry.put("at", Instant.now().toString());
         entry.put("about", notification.getAggregateType());
         entry.put("type", notification.getType());
-        entry.put("data", notification.getAdditionalData() == null ? Map.of() : new LinkedHashMap<>(notification.getAdditionalData()));
+        entry.put(
+                "data",
+                notification.getAdditionalData() == null
+                        ? Map.of()
+                        : new LinkedHashMap<>(notification.getAdditionalData()));
         synchronized (recent) {
             recent.addFirst(entry);
             if (recent.size() > MAX_RECENT) {

@@ -10,6 +10,7 @@ public final class StallDetector {
     private static final int MISSED_HEARTBEATS = 6;
     /** A longer gap between two polls means that the task was paused or under backpressure. */
     private static final long MAX_POLL_GAP_MS = 2_000;
+
     private static final long REPEAT_MS = 5_000;
 
     private final long timeoutMs;
@@ -24,7 +25,11 @@ public final class StallDetector {
     }
 
     public static StallDetector of(Map<String, String> debezium) {
-        return new StallDetector(SnapshotMode.of(debezium).changes() ? Long.parseLong(debezium.getOrDefault("heartbeat.interval.ms", "0").strip()) : 0);
+        return new StallDetector(
+                SnapshotMode.of(debezium).changes()
+                        ? Long.parseLong(debezium.getOrDefault("heartbeat.interval.ms", "0")
+                                .strip())
+                        : 0);
     }
 
     /** @throws RetriableException periodically while stalled; the runtime marks the task degraded and keeps polling */
@@ -35,7 +40,8 @@ public final class StallDetector {
             reportAtMs = timeoutMs;
         } else if (silentMs >= reportAtMs) {
             reportAtMs = silentMs + REPEAT_MS;
-            throw new RetriableException("received nothing from " + server + " for " + silentMs / 1000 + " s, not even a heartbeat; check the server for locks and long transactions,"
+            throw new RetriableException("received nothing from " + server + " for " + silentMs / 1000
+                    + " s, not even a heartbeat; check the server for locks and long transactions,"
                     + " check the network, or restart the task");
         }
     }

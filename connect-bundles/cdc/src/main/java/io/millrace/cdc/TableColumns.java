@@ -23,17 +23,21 @@ record TableColumns(Map<Integer, String> signatures, Map<Integer, Boolean> hasDe
 
     /** Types that print values identically, such as all integer types, get the same hash. */
     private static final String QUERY = """
-            SELECT n.nspname, c.relname, attnum, to_hex(hashtext(attname || ' ' || CASE WHEN atttypid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype) THEN 'whole'
-                  WHEN atttypid IN ('text'::regtype, 'varchar'::regtype) THEN 'text' ELSE format_type(atttypid, atttypmod) END) & 16777215),
-                atthasdef OR atthasmissing OR coalesce(to_jsonb(a) ->> 'attidentity', '') <> ''
-            FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped AND n.nspname NOT LIKE 'pg\\_%' AND n.nspname <> 'information_schema' ORDER BY 1, 2, 3""";
+        SELECT n.nspname, c.relname, attnum, to_hex(hashtext(attname || ' ' || CASE WHEN atttypid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype) THEN 'whole'
+              WHEN atttypid IN ('text'::regtype, 'varchar'::regtype) THEN 'text' ELSE format_type(atttypid, atttypmod) END) & 16777215),
+            atthasdef OR atthasmissing OR coalesce(to_jsonb(a) ->> 'attidentity', '') <> ''
+        FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped AND n.nspname NOT LIKE 'pg\\_%' AND n.nspname <> 'information_schema' ORDER BY 1, 2, 3\
+        """;
 
     static Map<Table.Name, TableColumns> of(Connection connection) throws SQLException {
         Map<Table.Name, TableColumns> tables = new LinkedHashMap<>();
-        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(QUERY)) {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(QUERY)) {
             while (row.next()) {
-                TableColumns columns = tables.computeIfAbsent(new Table.Name(row.getString(1), row.getString(2)), _ -> new TableColumns(new LinkedHashMap<>(), new LinkedHashMap<>()));
+                TableColumns columns = tables.computeIfAbsent(
+                        new Table.Name(row.getString(1), row.getString(2)),
+                        _ -> new TableColumns(new LinkedHashMap<>(), new LinkedHashMap<>()));
                 columns.signatures.put(row.getInt(3), row.getString(4));
                 columns.hasDefault.put(row.getInt(3), row.getBoolean(5));
             }
@@ -44,17 +48,30 @@ record TableColumns(Map<Integer, String> signatures, Map<Integer, Boolean> hasDe
     /** @return null if the line does not describe columns */
     static Map.Entry<String, TableColumns> parse(String line) {
         Matcher parts = LINE.matcher(line);
-        return !parts.matches() ? null : Map.entry(parts.group(1), new TableColumns(Arrays.stream(parts.group(2).split(" ")).filter(column -> !column.isEmpty())
-                .map(column -> column.split("=")).collect(Collectors.toMap(column -> Integer.valueOf(column[0]), column -> column[1])), Map.of()));
+        return !parts.matches()
+                ? null
+                : Map.entry(
+                        parts.group(1),
+                        new TableColumns(
+                                Arrays.stream(parts.group(2).split(" "))
+                                        .filter(column -> !column.isEmpty())
+                                        .map(column -> column.split("="))
+                                        .collect(Collectors.toMap(
+                                                column -> Integer.valueOf(column[0]), column -> column[1])),
+                                Map.of()));
     }
 
     String line(Table.Name table) {
-        return "columns of " + table.quoted() + ": " + signatures.entrySet().stream().map(column -> column.getKey() + "=" + column.getValue()).collect(Collectors.joining(" "));
+        return "columns of " + table.quoted() + ": "
+                + signatures.entrySet().stream()
+                        .map(column -> column.getKey() + "=" + column.getValue())
+                        .collect(Collectors.joining(" "));
     }
 
     /** Whether the column changes since {@code before} changed existing rows. Dropping a column does not count. */
     boolean changesRows(TableColumns before) {
-        return signatures.entrySet().stream().anyMatch(column -> !column.getValue().equals(before.signatures.get(column.getKey()))
-                && (before.signatures.containsKey(column.getKey()) || hasDefault.get(column.getKey())));
+        return signatures.entrySet().stream()
+                .anyMatch(column -> !column.getValue().equals(before.signatures.get(column.getKey()))
+                        && (before.signatures.containsKey(column.getKey()) || hasDefault.get(column.getKey())));
     }
 }

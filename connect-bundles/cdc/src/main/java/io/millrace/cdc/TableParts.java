@@ -19,18 +19,27 @@ record TableParts(Set<Long> oids) {
     private static final Pattern LINE = Pattern.compile("parts of (.+): ([\\d ]*)");
 
     static TableParts of(Table table, Tables all) {
-        return new TableParts(all.leaves(table).stream().map(leaf -> leaf.traits().oid()).collect(Collectors.toCollection(TreeSet::new)));
+        return new TableParts(all.leaves(table).stream()
+                .map(leaf -> leaf.traits().oid())
+                .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     /** @return null if the line does not describe partitions */
     static Map.Entry<String, TableParts> parse(String line) {
         Matcher parts = LINE.matcher(line);
-        return !parts.matches() ? null
-                : Map.entry(parts.group(1), new TableParts(Arrays.stream(parts.group(2).split(" ")).filter(oid -> !oid.isEmpty()).map(Long::valueOf).collect(Collectors.toSet())));
+        return !parts.matches()
+                ? null
+                : Map.entry(
+                        parts.group(1),
+                        new TableParts(Arrays.stream(parts.group(2).split(" "))
+                                .filter(oid -> !oid.isEmpty())
+                                .map(Long::valueOf)
+                                .collect(Collectors.toSet())));
     }
 
     String line(Table.Name table) {
-        return "parts of " + table.quoted() + ": " + oids.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        return "parts of " + table.quoted() + ": "
+                + oids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
     /**
@@ -40,8 +49,18 @@ record TableParts(Set<Long> oids) {
     static boolean hadRowsWhenAttached(Connection connection, Table partition, Tables all) throws SQLException {
         // For a subpartition, the attachment of its parent counts too.
         Table parent = all.all().get(partition.parent());
-        String attachments = partition.traits().oid() + (parent == null || parent.parent() == null ? "" : ", " + parent.traits().oid());
-        return !partition.readable() || !partition.reachable() || Sql.isTrue(connection, "SELECT EXISTS (SELECT 1 FROM (SELECT age(xmin) FROM " + partition.name().quoted()
-                + " LIMIT 1000) r (age) WHERE r.age >= (SELECT min(age(xmin)) FROM pg_inherits WHERE inhrelid IN (" + attachments + ")))");
+        String attachments = partition.traits().oid()
+                + (parent == null || parent.parent() == null
+                        ? ""
+                        : ", " + parent.traits().oid());
+        return !partition.readable()
+                || !partition.reachable()
+                || Sql.isTrue(
+                        connection,
+                        "SELECT EXISTS (SELECT 1 FROM (SELECT age(xmin) FROM "
+                                + partition.name().quoted()
+                                + " LIMIT 1000) r (age) WHERE r.age >= (SELECT min(age(xmin)) FROM pg_inherits WHERE"
+                                + " inhrelid IN ("
+                                + attachments + ")))");
     }
 }

@@ -17,17 +17,25 @@ public final class TaskContexts {
 
     /** Returns a context that has no stored offsets and the given settings. */
     public static SourceTaskContext withoutOffsets(SourceTaskContext context, Map<String, String> settings) {
-        return (SourceTaskContext) Proxy.newProxyInstance(TaskContexts.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class}, (_, method, arguments) -> switch (method.getName()) {
-            case "offsetStorageReader" -> reader(context, _ -> null);
-            case "configs" -> settings;
-            default -> call(context, method, arguments);
-        });
+        return (SourceTaskContext) Proxy.newProxyInstance(
+                TaskContexts.class.getClassLoader(),
+                new Class<?>[] {SourceTaskContext.class},
+                (_, method, arguments) -> switch (method.getName()) {
+                    case "offsetStorageReader" -> reader(context, _ -> null);
+                    case "configs" -> settings;
+                    default -> call(context, method, arguments);
+                });
     }
 
     /** @param mapper maps the stored offset to the one that the task sees; null stands for no offset */
-    public static SourceTaskContext withMappedOffsets(SourceTaskContext context, UnaryOperator<Map<String, Object>> mapper) {
-        return (SourceTaskContext) Proxy.newProxyInstance(TaskContexts.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class},
-                (_, method, arguments) -> method.getName().equals("offsetStorageReader") ? reader(context, mapper) : call(context, method, arguments));
+    public static SourceTaskContext withMappedOffsets(
+            SourceTaskContext context, UnaryOperator<Map<String, Object>> mapper) {
+        return (SourceTaskContext) Proxy.newProxyInstance(
+                TaskContexts.class.getClassLoader(),
+                new Class<?>[] {SourceTaskContext.class},
+                (_, method, arguments) -> method.getName().equals("offsetStorageReader")
+                        ? reader(context, mapper)
+                        : call(context, method, arguments));
     }
 
     private static OffsetStorageReader reader(SourceTaskContext context, UnaryOperator<Map<String, Object>> mapper) {

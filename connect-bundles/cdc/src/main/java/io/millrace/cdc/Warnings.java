@@ -15,8 +15,13 @@ public final class Warnings {
 
     /** Replaces the warnings about the current state of the server. */
     public synchronized void conditions(List<String> current) {
-        conditions = current.size() <= LIMIT ? List.copyOf(current)
-                : Stream.concat(current.stream().limit(LIMIT), Stream.of("and " + (current.size() - LIMIT) + " more warnings; the connector's details list all of them")).toList();
+        conditions = current.size() <= LIMIT
+                ? List.copyOf(current)
+                : Stream.concat(
+                                current.stream().limit(LIMIT),
+                                Stream.of("and " + (current.size() - LIMIT)
+                                        + " more warnings; the connector's details list all of them"))
+                        .toList();
     }
 
     /** Adds a warning about an event. The most recent ones remain until the task restarts. */
@@ -31,10 +36,14 @@ public final class Warnings {
     }
 
     public static String skippedTruncate(String table) {
-        return "a TRUNCATE of " + table + " was skipped, so downstream copies keep the old rows; set skipped.operations=none on this connector, and truncate.enabled=true on JDBC sinks";
+        return "a TRUNCATE of " + table
+                + " was skipped, so downstream copies keep the old rows; set skipped.operations=none on this"
+                + " connector, and truncate.enabled=true on JDBC sinks";
     }
 
     public static String rowsRemain(String cause) {
-        return cause + "; the server logs no deletes for this, so the old rows remain in downstream copies: delete them there";
+        return cause
+                + "; the server logs no deletes for this, so the old rows remain in downstream copies: delete them"
+                + " there";
     }
 }

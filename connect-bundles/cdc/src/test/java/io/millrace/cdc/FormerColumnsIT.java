@@ -13,22 +13,28 @@ class FormerColumnsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            former_dropped | ALTER TABLE former_dropped DROP place, DROP bits
-            former_renamed | ALTER TABLE former_renamed RENAME place TO site
-            former_retyped | ALTER TABLE former_retyped ALTER place TYPE text, ALTER amount TYPE varbit USING NULL
-            former_typeless | DROP TYPE former_typeless_place CASCADE
-            former_gone | DROP TABLE former_gone
-            """)
+        former_dropped | ALTER TABLE former_dropped DROP place, DROP bits
+        former_renamed | ALTER TABLE former_renamed RENAME place TO site
+        former_retyped | ALTER TABLE former_retyped ALTER place TYPE text, ALTER amount TYPE varbit USING NULL
+        former_typeless | DROP TYPE former_typeless_place CASCADE
+        former_gone | DROP TABLE former_gone
+        """)
     void valuesKeepTheTypeThatTheyWereWrittenWith(String table, String change) throws Exception {
         String insert = "INSERT INTO " + table + " VALUES (%d, ('Main Street', 12), '0010', 7)";
-        Server.run("CREATE TYPE " + table + "_place AS (street text, zip int)",
-                "CREATE TABLE " + table + " (id int PRIMARY KEY, place " + table + "_place, bits varbit, amount int)", insert.formatted(1));
+        Server.run(
+                "CREATE TYPE " + table + "_place AS (street text, zip int)",
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, place " + table + "_place, bits varbit, amount int)",
+                insert.formatted(1));
         try (Capture capture = Capture.of(table, "public." + table).start()) {
             capture.take(table + ".public." + table, 1);
             Server.run("DO $$ BEGIN " + insert.formatted(2) + "; " + change + "; END $$");
 
-            Struct row = ((Struct) capture.take(table + ".public." + table, 1).getFirst().value()).getStruct("after");
-            assertThat(row.schema().fields().stream().map(row::get)).containsExactly(2, "(\"Main Street\",12)", "0010", 7);
+            Struct row = ((Struct) capture.take(table + ".public." + table, 1)
+                            .getFirst()
+                            .value())
+                    .getStruct("after");
+            assertThat(row.schema().fields().stream().map(row::get))
+                    .containsExactly(2, "(\"Main Street\",12)", "0010", 7);
         }
     }
 }

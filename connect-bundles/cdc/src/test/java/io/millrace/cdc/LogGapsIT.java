@@ -21,28 +21,45 @@ class LogGapsIT {
 
     @Test
     void anIdentityIndexWithoutTheKeyIsRejectedUnlessItsColumnsAreTheRecordKey() throws Exception {
-        Server.run("CREATE TABLE by_mail (id int PRIMARY KEY, mail text NOT NULL UNIQUE)", "ALTER TABLE by_mail REPLICA IDENTITY USING INDEX by_mail_mail_key",
-                "CREATE TABLE by_both (id int PRIMARY KEY, mail text NOT NULL, UNIQUE (mail, id))", "ALTER TABLE by_both REPLICA IDENTITY USING INDEX by_both_mail_id_key");
-        assertThat(Capture.of("mail", "public.by_mail").problems()).contains("ALTER TABLE public.by_mail REPLICA IDENTITY DEFAULT");
-        assertThat(Capture.of("mail", "public.by_mail").with(Map.of("message.key.columns", "public.by_mail:mail")).problems()).isEmpty();
+        Server.run(
+                "CREATE TABLE by_mail (id int PRIMARY KEY, mail text NOT NULL UNIQUE)",
+                "ALTER TABLE by_mail REPLICA IDENTITY USING INDEX by_mail_mail_key",
+                "CREATE TABLE by_both (id int PRIMARY KEY, mail text NOT NULL, UNIQUE (mail, id))",
+                "ALTER TABLE by_both REPLICA IDENTITY USING INDEX by_both_mail_id_key");
+        assertThat(Capture.of("mail", "public.by_mail").problems())
+                .contains("ALTER TABLE public.by_mail REPLICA IDENTITY DEFAULT");
+        assertThat(Capture.of("mail", "public.by_mail")
+                        .with(Map.of("message.key.columns", "public.by_mail:mail"))
+                        .problems())
+                .isEmpty();
         assertThat(Capture.of("both", "public.by_both").problems()).isEmpty();
     }
 
     @Test
     void tablesThatWouldShareATopicAreRejectedUnlessNamesAreEscaped() throws Exception {
-        Server.run("CREATE TABLE 订单 (id int PRIMARY KEY)", "CREATE TABLE 用户 (id int PRIMARY KEY)", "INSERT INTO 订单 VALUES (1)");
+        Server.run(
+                "CREATE TABLE 订单 (id int PRIMARY KEY)",
+                "CREATE TABLE 用户 (id int PRIMARY KEY)",
+                "INSERT INTO 订单 VALUES (1)");
         assertThat(Capture.of("names", "订单,用户").problems()).contains("订单", "用户", "topic.name.escape=true");
-        try (Capture capture = Capture.of("names", "订单,用户").with(Map.of("topic.name.escape", "true")).start()) {
+        try (Capture capture = Capture.of("names", "订单,用户")
+                .with(Map.of("topic.name.escape", "true"))
+                .start()) {
             assertThat(capture.take("names.public._u8ba2_u5355", 1)).hasSize(1);
         }
     }
 
     @Test
     void snapshotsOmitChildRowsAndGeneratedColumnsCauseAWarningUnlessExcluded() throws Exception {
-        Server.run("CREATE TABLE elder (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)", "CREATE TABLE heir () INHERITS (elder)", "INSERT INTO heir VALUES (1)",
+        Server.run(
+                "CREATE TABLE elder (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)",
+                "CREATE TABLE heir () INHERITS (elder)",
+                "INSERT INTO heir VALUES (1)",
                 "INSERT INTO elder VALUES (2)");
         assertThat(Capture.of("elder", "public.elder").told()).contains("generated columns [twice] of public.elder");
-        try (Capture capture = Capture.of("elder", "public.elder").with(Map.of("column.exclude.list", "public.elder.twice")).start()) {
+        try (Capture capture = Capture.of("elder", "public.elder")
+                .with(Map.of("column.exclude.list", "public.elder.twice"))
+                .start()) {
             capture.runUntil(() -> RunningCapture.find("elder").orElseThrow().isStreaming());
             Server.run("INSERT INTO elder VALUES (3)");
             assertThat(rows(capture.take("elder.public.elder", 2))).containsExactly("Struct{id=2}", "Struct{id=3}");
@@ -54,11 +71,20 @@ class LogGapsIT {
 
     @Test
     void anAttachedPartitionCausesASnapshotAndADroppedOneAWarning() throws Exception {
-        Server.run("CREATE TABLE ranged (id int PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE ranged_1 PARTITION OF ranged FOR VALUES FROM (0) TO (10)", "INSERT INTO ranged VALUES (1)");
-        try (Capture capture = Capture.of("ranged", "public.ranged").start(); SlotMonitor _ = SlotMonitor.start(capture.debezium(), CHECK_INTERVAL)) {
+        Server.run(
+                "CREATE TABLE ranged (id int PRIMARY KEY) PARTITION BY RANGE (id)",
+                "CREATE TABLE ranged_1 PARTITION OF ranged FOR VALUES FROM (0) TO (10)",
+                "INSERT INTO ranged VALUES (1)");
+        try (Capture capture = Capture.of("ranged", "public.ranged").start();
+                SlotMonitor _ = SlotMonitor.start(capture.debezium(), CHECK_INTERVAL)) {
             capture.take("ranged.public.ranged", 1);
-            capture.runUntil(() -> Server.has("SELECT 1 FROM pg_publication WHERE obj_description(oid, 'pg_publication') LIKE '%parts of public.ranged%'"));
-            Server.run("CREATE TABLE ranged_2 (id int PRIMARY KEY)", "INSERT INTO ranged_2 VALUES (11)", "ALTER TABLE ranged ATTACH PARTITION ranged_2 FOR VALUES FROM (10) TO (20)");
+            capture.runUntil(() -> Server.has(
+                    "SELECT 1 FROM pg_publication WHERE obj_description(oid, 'pg_publication') LIKE '%parts of"
+                            + " public.ranged%'"));
+            Server.run(
+                    "CREATE TABLE ranged_2 (id int PRIMARY KEY)",
+                    "INSERT INTO ranged_2 VALUES (11)",
+                    "ALTER TABLE ranged ATTACH PARTITION ranged_2 FOR VALUES FROM (10) TO (20)");
             assertThat(rows(capture.take("ranged.public.ranged", 2))).containsExactly("Struct{id=1}", "Struct{id=11}");
             Server.run("DROP TABLE ranged_1");
             capture.runUntil(() -> capture.warnings().toString().contains("a partition of public.ranged was dropped"));
@@ -79,6 +105,8 @@ class LogGapsIT {
     }
 
     private static List<String> rows(List<SourceRecord> records) {
-        return records.stream().map(record -> String.valueOf(((Struct) record.value()).get("after"))).toList();
+        return records.stream()
+                .map(record -> String.valueOf(((Struct) record.value()).get("after")))
+                .toList();
     }
 }

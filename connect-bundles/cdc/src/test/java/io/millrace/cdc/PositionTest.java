@@ -14,8 +14,10 @@ class PositionTest {
 
     @Test
     void theCommitLsnIsUsedAfterATransaction() {
-        assertThat(new Position(Map.of("lsn", 40L, "lsn_proc", 40L, "lsn_commit", 50L)).reached()).isEqualTo(50);
-        assertThat(new Position(Map.of("lsn", 40L, "snapshot_completed", true)).reached()).isEqualTo(40);
+        assertThat(new Position(Map.of("lsn", 40L, "lsn_proc", 40L, "lsn_commit", 50L)).reached())
+                .isEqualTo(50);
+        assertThat(new Position(Map.of("lsn", 40L, "snapshot_completed", true)).reached())
+                .isEqualTo(40);
         assertThat(new Position(null).reached()).isZero();
     }
 }

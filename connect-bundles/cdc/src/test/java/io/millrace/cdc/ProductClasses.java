@@ -19,9 +19,11 @@ public final class ProductClasses {
 
     public static List<ClassModel> all() {
         try (Stream<Path> files = Files.walk(directory())) {
-            List<ClassModel> classes = files.filter(file -> file.toString().endsWith(".class")).sorted()
-                .filter(file -> Files.exists(source(directory().relativize(file))))
-                .map(ProductClasses::parse).toList();
+            List<ClassModel> classes = files.filter(file -> file.toString().endsWith(".class"))
+                    .sorted()
+                    .filter(file -> Files.exists(source(directory().relativize(file))))
+                    .map(ProductClasses::parse)
+                    .toList();
             if (classes.isEmpty()) {
                 throw new IllegalStateException("no compiled classes in " + directory());
             }
@@ -38,7 +40,11 @@ public final class ProductClasses {
 
     private static Path directory() {
         try {
-            return Path.of(CdcSourceConnector.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            return Path.of(CdcSourceConnector.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

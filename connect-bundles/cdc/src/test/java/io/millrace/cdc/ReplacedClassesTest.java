@@ -36,24 +36,29 @@ class ReplacedClassesTest {
 
     /** The SHA-256 of each original's class file, followed by the files of its nested classes in name order. */
     private static final Map<String, String> PORTED = Map.of(
-        "io/debezium/connector/base/ChangeEventQueue",
-        "f5fbf297c8514d1ec20922038960098b24135fa3ea56b7b07416ab8ffd0c730b",
-        "io/debezium/connector/postgresql/PostgresChangeEventSourceFactory",
-        "f38fa8fe131b5926133fc0cce2ec215ccffcebb04cf3e3fefb0d3c9d46e820d7",
-        "io/debezium/metrics/stats/MeasurementCollector",
-        "3910e35e083d06bd79b3b77c13c7426781f0351bba9117e9eaa5097301e0400f",
-        "io/debezium/pipeline/meters/CommonEventMeter",
-        "c5853f547cf9ae150a173629086ecadd6c40644479b807c3fa8172ec0f0664c5",
-        "io/debezium/relational/SnapshotChangeRecordEmitter",
-        "62b378a92f0cc6e1674ebfbddf9904844fe946f1cea6044b7c3452aec9b4836c");
+            "io/debezium/connector/base/ChangeEventQueue",
+            "f5fbf297c8514d1ec20922038960098b24135fa3ea56b7b07416ab8ffd0c730b",
+            "io/debezium/connector/postgresql/PostgresChangeEventSourceFactory",
+            "f38fa8fe131b5926133fc0cce2ec215ccffcebb04cf3e3fefb0d3c9d46e820d7",
+            "io/debezium/metrics/stats/MeasurementCollector",
+            "3910e35e083d06bd79b3b77c13c7426781f0351bba9117e9eaa5097301e0400f",
+            "io/debezium/pipeline/meters/CommonEventMeter",
+            "c5853f547cf9ae150a173629086ecadd6c40644479b807c3fa8172ec0f0664c5",
+            "io/debezium/relational/SnapshotChangeRecordEmitter",
+            "62b378a92f0cc6e1674ebfbddf9904844fe946f1cea6044b7c3452aec9b4836c");
 
     /** Protected members that the replacements leave out, because only the originals themselves use them. */
     private static final Map<String, Set<String>> OMITTED = Map.of(
-        "io/debezium/connector/base/ChangeEventQueue",
-        Set.of("doEnqueue"),
-        "io/debezium/pipeline/meters/CommonEventMeter",
-        Set.of("lastEventTimestamp", "numberOfErroneousEvents", "totalNumberOfCreateEventsSeen",
-            "totalNumberOfDeleteEventsSeen", "totalNumberOfEventsSeen", "totalNumberOfUpdateEventsSeen"));
+            "io/debezium/connector/base/ChangeEventQueue",
+            Set.of("doEnqueue"),
+            "io/debezium/pipeline/meters/CommonEventMeter",
+            Set.of(
+                    "lastEventTimestamp",
+                    "numberOfErroneousEvents",
+                    "totalNumberOfCreateEventsSeen",
+                    "totalNumberOfDeleteEventsSeen",
+                    "totalNumberOfEventsSeen",
+                    "totalNumberOfUpdateEventsSeen"));
 
     private static final Map<String, ClassModel> OURS = new TreeMap<>();
     /** The class files of each original and its nested classes, by the name of the top-level class. */
@@ -64,7 +69,8 @@ class ReplacedClassesTest {
         for (ClassModel ours : ProductClasses.all()) {
             String name = ours.thisClass().asInternalName();
             OURS.put(name, ours);
-            for (URL url : Collections.list(ReplacedClassesTest.class.getClassLoader().getResources(name + ".class"))) {
+            for (URL url :
+                    Collections.list(ReplacedClassesTest.class.getClassLoader().getResources(name + ".class"))) {
                 if (url.getProtocol().equals("jar") && !name.contains("$")) {
                     ORIGINALS.put(name, withNestedClasses(url, name));
                 }
@@ -81,10 +87,11 @@ class ReplacedClassesTest {
             hashes.put(original.getKey(), HexFormat.of().formatHex(sha256.digest()));
         }
         assertThat(hashes)
-            .as("the hashes of the library classes that this module replaces. If one differs: compare the library's old"
-                + " and new source of the class, port the change to our class, and update the hash in PORTED. If one is"
-                + " new: add it. If one is missing: the library has moved or removed the class, so move or delete ours")
-            .containsExactlyInAnyOrderEntriesOf(PORTED);
+                .as("the hashes of the library classes that this module replaces. If one differs: compare the"
+                        + " library's old and new source of the class, port the change to our class, and update"
+                        + " the hash in PORTED. If one is new: add it. If one is missing: the library has moved or"
+                        + " removed the class, so move or delete ours")
+                .containsExactlyInAnyOrderEntriesOf(PORTED);
     }
 
     @Test
@@ -106,9 +113,9 @@ class ReplacedClassesTest {
         }
         assertThat(ORIGINALS).as("the replaced classes that the scan found").isNotEmpty();
         assertThat(missing)
-            .as("members of the originals that our replacements lack or declare with less access. The library would"
-                + " fail with a LinkageError when it uses one; add each to our class")
-            .isEmpty();
+                .as("members of the originals that our replacements lack or declare with less access. The library would"
+                        + " fail with a LinkageError when it uses one; add each to our class")
+                .isEmpty();
     }
 
     @Test
@@ -119,8 +126,11 @@ class ReplacedClassesTest {
             if (url.openConnection() instanceof JarURLConnection connection) {
                 connection.setUseCaches(false);
                 try (JarFile jar = connection.getJarFile()) {
-                    for (JarEntry entry : jar.stream().filter(file -> file.getName().endsWith(".class")).toList()) {
-                        ClassModel type = ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
+                    for (JarEntry entry : jar.stream()
+                            .filter(file -> file.getName().endsWith(".class"))
+                            .toList()) {
+                        ClassModel type =
+                                ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
                         scanned.add(type.thisClass().asInternalName());
                         uses.addAll(unsupportedUses(type));
                     }
@@ -129,21 +139,24 @@ class ReplacedClassesTest {
         }
         assertThat(scanned).as("the classes in Debezium's jars").containsAll(OMITTED.keySet());
         assertThat(uses)
-            .as("uses that our replacements do not support; add the member to our class and remove it from OMITTED,"
-                + " or make our class extensible")
-            .isEmpty();
+                .as("uses that our replacements do not support; add the member to our class and remove it from OMITTED,"
+                        + " or make our class extensible")
+                .isEmpty();
     }
 
     private static List<String> unsupportedUses(ClassModel type) {
         String name = type.thisClass().asInternalName();
         List<String> uses = new ArrayList<>();
         if (!ORIGINALS.containsKey(name.split("\\$", 2)[0])) {
-            type.superclass().map(ClassEntry::asInternalName).filter(ORIGINALS::containsKey)
-                .filter(parent -> OURS.get(parent).flags().has(AccessFlag.FINAL))
-                .ifPresent(parent -> uses.add(name + " extends " + parent));
+            type.superclass()
+                    .map(ClassEntry::asInternalName)
+                    .filter(ORIGINALS::containsKey)
+                    .filter(parent -> OURS.get(parent).flags().has(AccessFlag.FINAL))
+                    .ifPresent(parent -> uses.add(name + " extends " + parent));
             for (PoolEntry entry : type.constantPool()) {
                 if (entry instanceof MemberRefEntry member
-                    && isOmitted(member.owner().asInternalName(), member.name().stringValue())) {
+                        && isOmitted(
+                                member.owner().asInternalName(), member.name().stringValue())) {
                     uses.add(name + " uses " + member.owner().asInternalName() + "." + member.name());
                 }
             }
@@ -158,30 +171,41 @@ class ReplacedClassesTest {
     private static List<byte[]> withNestedClasses(URL url, String name) throws IOException {
         byte[] outer = ProductClasses.read(url);
         List<String> nested = ClassFile.of().parse(outer).findAttribute(Attributes.nestMembers()).stream()
-            .flatMap(nest -> nest.nestMembers().stream()).map(ClassEntry::asInternalName).sorted().toList();
+                .flatMap(nest -> nest.nestMembers().stream())
+                .map(ClassEntry::asInternalName)
+                .sorted()
+                .toList();
         List<byte[]> files = new ArrayList<>(List.of(outer));
         for (String member : nested) {
-            files.add(ProductClasses.read(URI.create(url.toString().replace(name + ".class", member + ".class")).toURL()));
+            files.add(ProductClasses.read(URI.create(url.toString().replace(name + ".class", member + ".class"))
+                    .toURL()));
         }
         return files;
     }
 
     /** Whether other classes can name it, which excludes private and anonymous nested classes. */
     private static boolean isVisible(ClassModel type) {
-        return type.findAttribute(Attributes.innerClasses()).stream().flatMap(inner -> inner.classes().stream())
-            .filter(inner -> inner.innerClass().asInternalName().equals(type.thisClass().asInternalName()))
-            .noneMatch(inner -> inner.has(AccessFlag.PRIVATE) || inner.outerClass().isEmpty());
+        return type.findAttribute(Attributes.innerClasses()).stream()
+                .flatMap(inner -> inner.classes().stream())
+                .filter(inner -> inner.innerClass()
+                        .asInternalName()
+                        .equals(type.thisClass().asInternalName()))
+                .noneMatch(inner ->
+                        inner.has(AccessFlag.PRIVATE) || inner.outerClass().isEmpty());
     }
 
     /** Returns the supertypes and the non-private fields, methods and constructors, each with its access level. */
     private static Map<String, Integer> members(ClassModel type) {
         Map<String, Integer> members = new TreeMap<>();
-        type.superclass().map(ClassEntry::asInternalName).filter(parent -> !parent.equals("java/lang/Object"))
-            .ifPresent(parent -> members.put("extends " + parent, 0));
+        type.superclass()
+                .map(ClassEntry::asInternalName)
+                .filter(parent -> !parent.equals("java/lang/Object"))
+                .ifPresent(parent -> members.put("extends " + parent, 0));
         type.interfaces().forEach(parent -> members.put("implements " + parent.asInternalName(), 0));
         type.fields().forEach(field -> add(members, field.flags(), field.fieldName() + " " + field.fieldType()));
-        type.methods().stream().filter(method -> !method.methodName().equalsString("<clinit>"))
-            .forEach(method -> add(members, method.flags(), method.methodName() + " " + method.methodType()));
+        type.methods().stream()
+                .filter(method -> !method.methodName().equalsString("<clinit>"))
+                .forEach(method -> add(members, method.flags(), method.methodName() + " " + method.methodType()));
         return members;
     }
 

@@ -25,9 +25,20 @@ class StandbyIT {
     void deletesDuringAnInterruptedInitialSnapshotAreCaptured() throws Exception {
         Server.run("CREATE TABLE followed (id int PRIMARY KEY)", "INSERT INTO followed SELECT generate_series(1, 20)");
         try (EmbeddedPostgres standby = Server.standby(directory)) {
-            Map<String, String> settings = Map.of(CaptureConfig.TABLES, "public.followed", CaptureConfig.URL, Server.url("postgres", standby.port()), "publication.name", "followed_pub",
-                    "max.batch.size", "1", "max.queue.size", "2");
-            assertThat(new Capture("followed", settings).problems()).contains("this server is a standby; on its primary run CREATE PUBLICATION followed_pub FOR TABLE ONLY public.followed");
+            Map<String, String> settings = Map.of(
+                    CaptureConfig.TABLES,
+                    "public.followed",
+                    CaptureConfig.URL,
+                    Server.url("postgres", standby.port()),
+                    "publication.name",
+                    "followed_pub",
+                    "max.batch.size",
+                    "1",
+                    "max.queue.size",
+                    "2");
+            assertThat(new Capture("followed", settings).problems())
+                    .contains("this server is a standby; on its primary run CREATE PUBLICATION followed_pub FOR TABLE"
+                            + " ONLY public.followed");
             Server.run("CREATE PUBLICATION followed_pub FOR TABLE followed");
             try (Capture capture = new Capture("followed", settings)) {
                 start(capture);

@@ -12,15 +12,21 @@ class TableColumnsTest {
 
     @Test
     void rowsChangeWhenAColumnIsRenamedRetypedOrAddedWithADefault() {
-        assertThat(new TableColumns(Map.of(1, "aa", 2, "cc"), Map.of(1, true, 2, false)).changesRows(BEFORE)).isTrue();
-        assertThat(new TableColumns(Map.of(1, "aa", 2, "bb", 3, "cc"), Map.of(1, true, 2, false, 3, true)).changesRows(BEFORE)).isTrue();
+        assertThat(new TableColumns(Map.of(1, "aa", 2, "cc"), Map.of(1, true, 2, false)).changesRows(BEFORE))
+                .isTrue();
+        assertThat(new TableColumns(Map.of(1, "aa", 2, "bb", 3, "cc"), Map.of(1, true, 2, false, 3, true))
+                        .changesRows(BEFORE))
+                .isTrue();
     }
 
     @Test
     void rowsAreUnchangedWhenAColumnIsDroppedOrAddedWithoutADefault() {
         assertThat(BEFORE.changesRows(BEFORE)).isFalse();
-        assertThat(new TableColumns(Map.of(1, "aa"), Map.of(1, true)).changesRows(BEFORE)).isFalse();
-        assertThat(new TableColumns(Map.of(1, "aa", 2, "bb", 3, "cc"), Map.of(1, true, 2, false, 3, false)).changesRows(BEFORE)).isFalse();
+        assertThat(new TableColumns(Map.of(1, "aa"), Map.of(1, true)).changesRows(BEFORE))
+                .isFalse();
+        assertThat(new TableColumns(Map.of(1, "aa", 2, "bb", 3, "cc"), Map.of(1, true, 2, false, 3, false))
+                        .changesRows(BEFORE))
+                .isFalse();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.millrace.jdbc;
 
-import io.millrace.jdbc.source.SqlErrors;
 import io.millrace.jdbc.source.SourceConfig;
+import io.millrace.jdbc.source.SqlErrors;
 import io.millrace.jdbc.source.TableSearch;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
@@ -33,6 +32,7 @@ public final class JdbcSourceConnector extends SourceConnector {
     private TableSearch search;
     /** The tables assigned to each task; null before the first assignment. */
     private volatile List<String> assignment;
+
     private volatile int taskCount = 1;
 
     @Override
@@ -41,7 +41,10 @@ public final class JdbcSourceConnector extends SourceConnector {
         config = new SourceConfig(settings);
         search = new TableSearch(config, new SourceConnections(config));
         if (!config.hasQuery()) {
-            Thread.ofPlatform().daemon().name("jdbc-tables-" + settings.get("name")).start(this::watch);
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("jdbc-tables-" + settings.get("name"))
+                    .start(this::watch);
         }
     }
 
@@ -59,7 +62,10 @@ public final class JdbcSourceConnector extends SourceConnector {
                     unreachable = false;
                 } catch (SQLException e) {
                     if (!unreachable) {
-                        LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), SqlErrors.describe(e));
+                        LOG.warn(
+                                "connector {}: cannot list the tables, will retry: {}",
+                                properties.get("name"),
+                                SqlErrors.describe(e));
                     }
                     unreachable = true;
                 }
@@ -85,7 +91,10 @@ public final class JdbcSourceConnector extends SourceConnector {
         try {
             found = search.find(maxTasks);
         } catch (SQLException e) {
-            LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), SqlErrors.describe(e));
+            LOG.warn(
+                    "connector {}: cannot list the tables, will retry: {}",
+                    properties.get("name"),
+                    SqlErrors.describe(e));
             found = List.of();
         }
         assignment = found;
@@ -133,36 +142,49 @@ public final class JdbcSourceConnector extends SourceConnector {
 
     private static void validateAgainstDatabase(Config config, SourceConfig parsed, SourceConnections connections) {
         try {
-            new TableSearch(parsed, connections).problems().forEach((setting, problem) -> error(config, setting, problem));
+            new TableSearch(parsed, connections)
+                    .problems()
+                    .forEach((setting, problem) -> error(config, setting, problem));
         } catch (SQLException e) {
             String login = connections.user().isEmpty() ? "" : " as " + connections.user();
             // Class 28 of SQLSTATE: invalid authorization.
             boolean authFailed = e.getSQLState() != null && e.getSQLState().startsWith("28");
-            error(config, SourceConfig.URL, "cannot read from " + connections.redactedUrl() + login + ": " + SqlErrors.describe(e)
-                    + (authFailed ? "; correct connection.user or connection.password" : ""));
+            error(
+                    config,
+                    SourceConfig.URL,
+                    "cannot read from " + connections.redactedUrl() + login + ": " + SqlErrors.describe(e)
+                            + (authFailed ? "; correct connection.user or connection.password" : ""));
         }
     }
 
     private static boolean hasErrors(Config config) {
-        return config.configValues().stream().anyMatch(value -> !value.errorMessages().isEmpty());
+        return config.configValues().stream()
+                .anyMatch(value -> !value.errorMessages().isEmpty());
     }
 
     /** The validation response echoes every value, and the connection URL may contain a password. */
     private static void hideSecrets(Config config, String url, SourceConnections connections) {
-        if (url != null && (url.indexOf('@') >= 0 || url.toLowerCase(Locale.ROOT).contains("password"))) {
+        if (url != null
+                && (url.indexOf('@') >= 0 || url.toLowerCase(Locale.ROOT).contains("password"))) {
             String redacted = connections == null || hasErrors(config) ? null : connections.redactedUrl();
-            config.configValues().stream().filter(value -> value.name().equals(SourceConfig.URL)).forEach(value -> value.value(redacted));
+            config.configValues().stream()
+                    .filter(value -> value.name().equals(SourceConfig.URL))
+                    .forEach(value -> value.value(redacted));
         }
     }
 
     private static void error(Config config, String name, String message) {
-        config.configValues().stream().filter(value -> value.name().equals(name)).forEach(value -> value.addErrorMessage(message));
+        config.configValues().stream()
+                .filter(value -> value.name().equals(name))
+                .forEach(value -> value.addErrorMessage(message));
     }
 
     /** Exactly-once needs a storable row position. In {@code bulk} mode a table without a primary key starts over. */
     @Override
     public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> settings) {
-        return "bulk".equalsIgnoreCase(settings.get("mode")) ? ExactlyOnceSupport.UNSUPPORTED : ExactlyOnceSupport.SUPPORTED;
+        return "bulk".equalsIgnoreCase(settings.get("mode"))
+                ? ExactlyOnceSupport.UNSUPPORTED
+                : ExactlyOnceSupport.SUPPORTED;
     }
 
     /** Each poll returns a whole page, after which the runtime may commit a transaction. */

@@ -1,8 +1,8 @@
 package io.millrace.jdbc;
 
 import io.millrace.jdbc.driver.DriverPlugins;
-import io.millrace.jdbc.source.TablePoller;
 import io.millrace.jdbc.source.SourceConfig;
+import io.millrace.jdbc.source.TablePoller;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -18,7 +18,10 @@ public final class JdbcSourceTask extends SourceTask {
 
     @Override
     public void start(Map<String, String> properties) {
-        poller = new TablePoller(properties, new SourceConnections(new SourceConfig(properties), drivers), context.offsetStorageReader()::offset);
+        poller = new TablePoller(
+                properties,
+                new SourceConnections(new SourceConfig(properties), drivers),
+                context.offsetStorageReader()::offset);
     }
 
     @Override

@@ -17,8 +17,21 @@ final class SourceConnections implements Connections {
      * Properties for the MySQL and MariaDB drivers. A TINYINT(1) may be 2, a date may be 0000-00-00, and only the
      * binary protocol sends all digits of a FLOAT.
      */
-    private static final Map<String, String> MYSQL = Map.of("connectTimeout", "5000", "socketTimeout", "300000", "tcpKeepAlive", "true",
-            "tinyInt1isBit", "false", "useServerPrepStmts", "true", "yearIsDateType", "false", "zeroDateTimeBehavior", "CONVERT_TO_NULL");
+    private static final Map<String, String> MYSQL = Map.of(
+            "connectTimeout",
+            "5000",
+            "socketTimeout",
+            "300000",
+            "tcpKeepAlive",
+            "true",
+            "tinyInt1isBit",
+            "false",
+            "useServerPrepStmts",
+            "true",
+            "yearIsDateType",
+            "false",
+            "zeroDateTimeBehavior",
+            "CONVERT_TO_NULL");
 
     private final Endpoint endpoint;
     private final DriverPlugins drivers;
@@ -44,7 +57,8 @@ final class SourceConnections implements Connections {
     @Override
     public Connection open() throws SQLException {
         boolean mysql = endpoint.hasSubprotocol("mysql", "mariadb");
-        Connection connection = endpoint.connect(endpoint.isPostgres() ? PostgresSession.PROPERTIES : mysql ? MYSQL : Map.of(), drivers);
+        Connection connection = endpoint.connect(
+                endpoint.isPostgres() ? PostgresSession.PROPERTIES : mysql ? MYSQL : Map.of(), drivers);
         try {
             if (endpoint.isPostgres()) {
                 PostgresSession.prepare(connection);

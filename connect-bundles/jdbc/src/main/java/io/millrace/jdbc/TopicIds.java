@@ -29,7 +29,8 @@ final class TopicIds {
             throw new RetriableException("the broker is not ready to report the id of topic " + topic);
         }
         try {
-            return broker.topicId(topic).orElseThrow(() -> new RetriableException("topic " + topic + " no longer exists"));
+            return broker.topicId(topic)
+                    .orElseThrow(() -> new RetriableException("topic " + topic + " no longer exists"));
         } finally {
             context.ungetService(reference);
         }

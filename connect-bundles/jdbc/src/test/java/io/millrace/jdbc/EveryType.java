@@ -17,9 +17,10 @@ final class EveryType {
 
     /** The types that a user table's column can have. Excludes the row types of system tables. */
     private static final String TYPES = """
-            SELECT format_type(t.oid, -1), coalesce(format_type(e.oid, -1), '') FROM pg_type t LEFT JOIN pg_type e ON e.typarray = t.oid
-            LEFT JOIN pg_class row ON row.oid = coalesce(e.typrelid, t.typrelid)
-            WHERE coalesce(e.typtype, t.typtype) <> 'p' AND t.typisdefined AND (row.oid IS NULL OR row.relkind = 'c') ORDER BY t.oid""";
+        SELECT format_type(t.oid, -1), coalesce(format_type(e.oid, -1), '') FROM pg_type t LEFT JOIN pg_type e ON e.typarray = t.oid
+        LEFT JOIN pg_class row ON row.oid = coalesce(e.typrelid, t.typrelid)
+        WHERE coalesce(e.typtype, t.typtype) <> 'p' AND t.typisdefined AND (row.oid IS NULL OR row.relkind = 'c') ORDER BY t.oid\
+        """;
 
     private static final int COPIED_ID_OFFSET = 1_000;
 
@@ -55,13 +56,17 @@ final class EveryType {
 
     /** Adds all rows once more. */
     void copyRows() throws SQLException {
-        database.execute("INSERT INTO source SELECT id + " + COPIED_ID_OFFSET + columns(types, ", c%d") + " FROM source ORDER BY id");
+        database.execute("INSERT INTO source SELECT id + " + COPIED_ID_OFFSET + columns(types, ", c%d")
+                + " FROM source ORDER BY id");
     }
 
     /** Keeps only the first row, which has a value of each type, and makes all columns NOT NULL. */
     void requireValues(boolean withDefaults) throws SQLException {
-        database.execute("DELETE FROM source WHERE id > 0",
-                "ALTER TABLE source ALTER id SET NOT NULL" + columns(types, ", ALTER c%d SET NOT NULL" + (withDefaults ? "" : ", ALTER c%d DROP DEFAULT")));
+        database.execute(
+                "DELETE FROM source WHERE id > 0",
+                "ALTER TABLE source ALTER id SET NOT NULL"
+                        + columns(
+                                types, ", ALTER c%d SET NOT NULL" + (withDefaults ? "" : ", ALTER c%d DROP DEFAULT")));
         rows = 1;
     }
 
@@ -89,8 +94,10 @@ final class EveryType {
     }
 
     private static String elements(String type) {
-        return TypeSamples.LITERALS.get(type).stream().map(literal -> '"' + literal.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
-                .collect(Collectors.joining(type.equals("box") ? ";" : ",", "", type.equals("box") ? ";NULL" : ",NULL"));
+        return TypeSamples.LITERALS.get(type).stream()
+                .map(literal -> '"' + literal.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+                .collect(
+                        Collectors.joining(type.equals("box") ? ";" : ",", "", type.equals("box") ? ";NULL" : ",NULL"));
     }
 
     /** Gives each column a default, which must not replace an explicit NULL. */
@@ -111,22 +118,29 @@ final class EveryType {
         rows = samples.values().stream().mapToInt(List::size).max().orElseThrow() + 1;
         for (int row = 0; row < rows; row++) {
             int index = row;
-            database.execute("INSERT INTO source VALUES (" + row + samples.values().stream()
-                    .map(literals -> index < literals.size() ? ", " + quoted(literals.get(index)) : ", NULL").collect(Collectors.joining()) + ")");
+            database.execute("INSERT INTO source VALUES (" + row
+                    + samples.values().stream()
+                            .map(literals -> index < literals.size() ? ", " + quoted(literals.get(index)) : ", NULL")
+                            .collect(Collectors.joining())
+                    + ")");
         }
     }
 
     /** Returns the values whose text differs between the two tables. */
     List<String> differences() throws SQLException {
         List<String> differences = new ArrayList<>();
-        try (Connection connection = database.connect("postgres"); var statement = connection.createStatement(); var rows = statement.executeQuery(
-                "SELECT s.id" + columns(types, ", s.c%d::text, t.c%d::text") + " FROM source s LEFT JOIN target t USING (id) ORDER BY id")) {
+        try (Connection connection = database.connect("postgres");
+                var statement = connection.createStatement();
+                var rows = statement.executeQuery("SELECT s.id" + columns(types, ", s.c%d::text, t.c%d::text")
+                        + " FROM source s LEFT JOIN target t USING (id) ORDER BY id")) {
             while (rows.next()) {
                 for (int i = 0; i < types.size(); i++) {
                     String sent = rows.getString(2 + 2 * i);
                     String written = rows.getString(3 + 2 * i);
                     if (!Objects.equals(sent, written)) {
-                        differences.add(types.get(i) + (rows.getInt(1) < COPIED_ID_OFFSET ? " from the snapshot: " : " from the WAL: ") + sent + " became " + written);
+                        differences.add(types.get(i)
+                                + (rows.getInt(1) < COPIED_ID_OFFSET ? " from the snapshot: " : " from the WAL: ")
+                                + sent + " became " + written);
                     }
                 }
             }
@@ -135,7 +149,9 @@ final class EveryType {
     }
 
     private static String columns(List<String> types, String pattern) {
-        return IntStream.range(0, types.size()).mapToObj(i -> pattern.replace("%d", Integer.toString(i))).collect(Collectors.joining());
+        return IntStream.range(0, types.size())
+                .mapToObj(i -> pattern.replace("%d", Integer.toString(i)))
+                .collect(Collectors.joining());
     }
 
     private static String quoted(String literal) {

@@ -50,7 +50,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("addresses")
 class OtherTargetsTest {
 
-    private static final String[] BY_KEY = {"insert.mode", "upsert", "pk.mode", "record_key", "delete.enabled", "true", "auto.create", "true", "auto.evolve", "true"};
+    private static final String[] BY_KEY = {
+        "insert.mode",
+        "upsert",
+        "pk.mode",
+        "record_key",
+        "delete.enabled",
+        "true",
+        "auto.create",
+        "true",
+        "auto.evolve",
+        "true"
+    };
 
     @TempDir
     private Path directory;
@@ -65,7 +76,11 @@ class OtherTargetsTest {
     }
 
     static Stream<String> addresses() {
-        return Stream.of("jdbc:sqlite:FOLDER/target.db", "jdbc:h2:FOLDER/target", System.getProperty("millrace.jdbc.target")).filter(Objects::nonNull);
+        return Stream.of(
+                        "jdbc:sqlite:FOLDER/target.db",
+                        "jdbc:h2:FOLDER/target",
+                        System.getProperty("millrace.jdbc.target"))
+                .filter(Objects::nonNull);
     }
 
     @AfterEach
@@ -79,24 +94,63 @@ class OtherTargetsTest {
     @Test
     void aTableIsCreatedAndEvolvedAndItsRowsUpdatedAndDeleted() throws SQLException {
         JdbcSinkTask task = task(BY_KEY);
-        task.put(List.of(record(1, fields("name", "Ada", "price", 1.5)), record(2, fields("name", "Ken", "price", 2.5))));
-        task.put(List.of(record(1, fields("name", "Ada L", "city", "London")), record(3, fields("name", "x")), record(3, null), record(2, null), record(4, fields("price", 4.5))));
-        assertThat(rows("SELECT id, name, price, city FROM orders ORDER BY id")).containsExactly("1|Ada L|1.5|London", "4|null|4.5|null");
+        task.put(List.of(
+                record(1, fields("name", "Ada", "price", 1.5)), record(2, fields("name", "Ken", "price", 2.5))));
+        task.put(List.of(
+                record(1, fields("name", "Ada L", "city", "London")),
+                record(3, fields("name", "x")),
+                record(3, null),
+                record(2, null),
+                record(4, fields("price", 4.5))));
+        assertThat(rows("SELECT id, name, price, city FROM orders ORDER BY id"))
+                .containsExactly("1|Ada L|1.5|London", "4|null|4.5|null");
     }
 
     @Test
     void valuesWithSchemasGetMatchingColumnTypes() throws SQLException {
-        Schema schema = SchemaBuilder.struct().field("id", Schema.INT64_SCHEMA).field("small", Schema.INT16_SCHEMA).field("yes", Schema.BOOLEAN_SCHEMA)
-                .field("ratio", Schema.FLOAT64_SCHEMA).field("price", Decimal.builder(2).parameter("connect.decimal.precision", "10").build())
-                .field("raw", Schema.BYTES_SCHEMA).field("born", SchemaBuilder.int32().name("io.debezium.time.Date").build())
-                .field("at", SchemaBuilder.int64().name("io.debezium.time.MicroTimestamp").build()).field("code", SchemaBuilder.string().name("io.debezium.data.Uuid").build())
-                .field("doc", SchemaBuilder.string().name("io.debezium.data.Json").build()).build();
-        Struct row = new Struct(schema).put("id", 5_000_000_000L).put("small", (short) 7).put("yes", true).put("ratio", 0.1).put("price", new BigDecimal("12.50"))
-                .put("raw", new byte[] {1, -1}).put("born", 20_513).put("at", 1_772_359_872_123_456L).put("code", "0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11").put("doc", "{\"a\": 1}");
+        Schema schema = SchemaBuilder.struct()
+                .field("id", Schema.INT64_SCHEMA)
+                .field("small", Schema.INT16_SCHEMA)
+                .field("yes", Schema.BOOLEAN_SCHEMA)
+                .field("ratio", Schema.FLOAT64_SCHEMA)
+                .field(
+                        "price",
+                        Decimal.builder(2)
+                                .parameter("connect.decimal.precision", "10")
+                                .build())
+                .field("raw", Schema.BYTES_SCHEMA)
+                .field(
+                        "born",
+                        SchemaBuilder.int32().name("io.debezium.time.Date").build())
+                .field(
+                        "at",
+                        SchemaBuilder.int64()
+                                .name("io.debezium.time.MicroTimestamp")
+                                .build())
+                .field(
+                        "code",
+                        SchemaBuilder.string().name("io.debezium.data.Uuid").build())
+                .field(
+                        "doc",
+                        SchemaBuilder.string().name("io.debezium.data.Json").build())
+                .build();
+        Struct row = new Struct(schema)
+                .put("id", 5_000_000_000L)
+                .put("small", (short) 7)
+                .put("yes", true)
+                .put("ratio", 0.1)
+                .put("price", new BigDecimal("12.50"))
+                .put("raw", new byte[] {1, -1})
+                .put("born", 20_513)
+                .put("at", 1_772_359_872_123_456L)
+                .put("code", "0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11")
+                .put("doc", "{\"a\": 1}");
         task("auto.create", "true").put(List.of(new SinkRecord("orders", 0, null, null, schema, row, offset++)));
         boolean h2 = address.contains("h2");
-        assertThat(rows("SELECT id, small, CAST(yes AS " + (address.contains("mariadb") ? "signed" : "int") + "), ratio, price, " + (h2 ? "UPPER(RAWTOHEX(raw))" : "hex(raw)")
-                + ", born, code FROM orders")).containsExactly("5000000000|7|1|0.1|" + (address.contains("sqlite") ? "12.5" : "12.50")
+        assertThat(rows("SELECT id, small, CAST(yes AS " + (address.contains("mariadb") ? "signed" : "int")
+                        + "), ratio, price, " + (h2 ? "UPPER(RAWTOHEX(raw))" : "hex(raw)")
+                        + ", born, code FROM orders"))
+                .containsExactly("5000000000|7|1|0.1|" + (address.contains("sqlite") ? "12.5" : "12.50")
                         + "|01FF|2026-03-01|0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11");
         assertThat(rows("SELECT at FROM orders").getFirst()).startsWith("2026-03-01 10:11:12.123456");
     }
@@ -110,7 +164,10 @@ class OtherTargetsTest {
         }
         tolerantTask(BY_KEY).put(batch);
         assertThat(rows("SELECT count(*) FROM orders")).containsExactly("18");
-        assertThat(problems).satisfiesExactly(problem -> assertThat(problem).contains("offset 13", "thirteen"), problem -> assertThat(problem).contains("offset 14"));
+        assertThat(problems)
+                .satisfiesExactly(
+                        problem -> assertThat(problem).contains("offset 13", "thirteen"),
+                        problem -> assertThat(problem).contains("offset 14"));
     }
 
     @Test
@@ -134,7 +191,8 @@ class OtherTargetsTest {
             task.put(records);
         }
         assertThat(task.preCommit(Map.of())).isEmpty();
-        assertThat(rows("SELECT count(*), count(DISTINCT n), max(n) FROM orders")).containsExactly("18000|18000|17999");
+        assertThat(rows("SELECT count(*), count(DISTINCT n), max(n) FROM orders"))
+                .containsExactly("18000|18000|17999");
     }
 
     @Test
@@ -142,7 +200,9 @@ class OtherTargetsTest {
         JdbcSinkTask task = task("auto.create", "true");
         int next = 0;
         for (int size : new int[] {2_000, 7, 2_000, 3, 1}) {
-            task.put(IntStream.range(next, next + size).mapToObj(n -> record(null, fields("n", n))).toList());
+            task.put(IntStream.range(next, next + size)
+                    .mapToObj(n -> record(null, fields("n", n)))
+                    .toList());
             next += size;
         }
         assertThat(rows("SELECT count(*), count(DISTINCT n) FROM orders")).containsExactly("4011|4011");
@@ -161,9 +221,12 @@ class OtherTargetsTest {
             task.put(records);
         }
         TopicPartition partition = new TopicPartition("orders", 0);
-        assertThat(task.preCommit(Map.of(partition, new OffsetAndMetadata(3_000)))).containsKey(partition);
+        assertThat(task.preCommit(Map.of(partition, new OffsetAndMetadata(3_000))))
+                .containsKey(partition);
         assertThat(rows("SELECT count(*) FROM orders")).containsExactly("2999");
-        assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).contains("offset 1700"));
+        assertThat(problems)
+                .singleElement()
+                .satisfies(problem -> assertThat(problem).contains("offset 1700"));
     }
 
     @Test
@@ -175,8 +238,11 @@ class OtherTargetsTest {
             records.add(record(null, fields("id", i == 700 ? 5 : i)));
         }
         task.put(records);
-        assertThat(task.preCommit(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1_000)))).isEmpty();
-        assertThatThrownBy(() -> task.put(List.of())).isInstanceOf(ConnectException.class).hasMessageContaining("offset 700");
+        assertThat(task.preCommit(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1_000))))
+                .isEmpty();
+        assertThatThrownBy(() -> task.put(List.of()))
+                .isInstanceOf(ConnectException.class)
+                .hasMessageContaining("offset 700");
         assertThat(rows("SELECT count(*) FROM orders")).containsExactly("0");
     }
 
@@ -186,7 +252,9 @@ class OtherTargetsTest {
         execute("CREATE TABLE orders (id bigint, name varchar(20))");
         JdbcSinkTask task = task("insert.mode", mode, "pk.mode", "record_key");
         if (mode.equals("upsert")) {
-            assertThatThrownBy(() -> task.put(List.of(record(1, fields("name", "a"))))).isInstanceOf(ConnectException.class).hasMessageContaining("PRIMARY KEY");
+            assertThatThrownBy(() -> task.put(List.of(record(1, fields("name", "a")))))
+                    .isInstanceOf(ConnectException.class)
+                    .hasMessageContaining("PRIMARY KEY");
         } else {
             task.put(List.of(record(1, fields("name", "a"))));
             assertThat(rows("SELECT count(*) FROM orders")).containsExactly(mode.equals("insert") ? "1" : "0");
@@ -202,19 +270,24 @@ class OtherTargetsTest {
     }
 
     private JdbcSinkTask tolerantTask(String... settings) {
-        return start((record, error) -> {
-            problems.add(error.getMessage());
-            return CompletableFuture.completedFuture(null);
-        }, settings);
+        return start(
+                (record, error) -> {
+                    problems.add(error.getMessage());
+                    return CompletableFuture.completedFuture(null);
+                },
+                settings);
     }
 
     private JdbcSinkTask start(ErrantRecordReporter reporter, String... settings) {
-        Map<String, String> properties = new HashMap<>(Map.of("name", UUID.randomUUID().toString(), "connection.url", url()));
+        Map<String, String> properties =
+                new HashMap<>(Map.of("name", UUID.randomUUID().toString(), "connection.url", url()));
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
         JdbcSinkTask task = new JdbcSinkTask();
-        task.initialize((SinkTaskContext) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SinkTaskContext.class},
+        task.initialize((SinkTaskContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SinkTaskContext.class},
                 (_, method, _) -> method.getName().equals("errantRecordReporter") ? reporter : null));
         task.start(properties);
         tasks.add(task);
@@ -235,14 +308,17 @@ class OtherTargetsTest {
     }
 
     private void execute(String sql) throws SQLException {
-        try (Connection connection = connect(); Statement statement = connection.createStatement()) {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
     private List<String> rows(String sql) throws SQLException {
         List<String> rows = new ArrayList<>();
-        try (Connection connection = connect(); Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(sql)) {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
             while (row.next()) {
                 List<String> columns = new ArrayList<>();
                 for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {

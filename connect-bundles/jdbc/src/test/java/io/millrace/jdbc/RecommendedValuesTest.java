@@ -14,20 +14,38 @@ import org.junit.jupiter.api.Test;
 class RecommendedValuesTest {
 
     private static ConfigValue validated(ConfigDef definition, String setting, String value) {
-        return definition.validate(Map.of(setting, value)).stream().filter(found -> found.name().equals(setting)).findFirst().orElseThrow();
+        return definition.validate(Map.of(setting, value)).stream()
+                .filter(found -> found.name().equals(setting))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
     void anEnumeratedSettingRecommendsAndAcceptsEachValue() {
-        Map<String, List<Object>> sink = Map.of("insert.mode", List.of("insert", "upsert", "update"), "pk.mode", List.of("none", "kafka", "record_key", "record_value"),
-                "delivery", List.of("auto", "exactly-once", "at-least-once"));
+        Map<String, List<Object>> sink = Map.of(
+                "insert.mode",
+                List.of("insert", "upsert", "update"),
+                "pk.mode",
+                List.of("none", "kafka", "record_key", "record_value"),
+                "delivery",
+                List.of("auto", "exactly-once", "at-least-once"));
         sink.forEach((setting, values) -> assertOffered(SinkConfig.DEFINITION, setting, values));
-        assertOffered(SourceConfig.DEFINITION, "mode", List.of("bulk", "incrementing", "timestamp", "timestamp+incrementing"));
+        assertOffered(
+                SourceConfig.DEFINITION,
+                "mode",
+                List.of("bulk", "incrementing", "timestamp", "timestamp+incrementing"));
     }
 
     private static void assertOffered(ConfigDef definition, String setting, List<Object> values) {
-        assertThat(validated(definition, setting, "others").recommendedValues()).as(setting).isEqualTo(values);
-        assertThat(validated(definition, setting, "others").errorMessages()).as(setting).hasSize(1);
-        values.forEach(value -> assertThat(validated(definition, setting, value.toString()).errorMessages()).as(setting + "=" + value).isEmpty());
+        assertThat(validated(definition, setting, "others").recommendedValues())
+                .as(setting)
+                .isEqualTo(values);
+        assertThat(validated(definition, setting, "others").errorMessages())
+                .as(setting)
+                .hasSize(1);
+        values.forEach(value -> assertThat(
+                        validated(definition, setting, value.toString()).errorMessages())
+                .as(setting + "=" + value)
+                .isEmpty());
     }
 }

@@ -35,7 +35,8 @@ final class SourceFixture implements AutoCloseable {
 
     /** @param database the connection URL and credentials */
     SourceFixture(Map<String, String> database, String... more) {
-        properties = new HashMap<>(Map.of("name", "source", "topic.prefix", "", "poll.interval.ms", "20", "table.poll.interval.ms", "100"));
+        properties = new HashMap<>(Map.of(
+                "name", "source", "topic.prefix", "", "poll.interval.ms", "20", "table.poll.interval.ms", "100"));
         properties.putAll(database);
         for (int i = 0; i < more.length; i += 2) {
             properties.put(more[i], more[i + 1]);
@@ -46,8 +47,8 @@ final class SourceFixture implements AutoCloseable {
     /** Starts from the offsets of the last polled records. */
     void start() {
         connector = new JdbcSourceConnector();
-        connector.initialize(SourceConnectorContext.class.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SourceConnectorContext.class},
-                (_, method, _) -> {
+        connector.initialize(SourceConnectorContext.class.cast(Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SourceConnectorContext.class}, (_, method, _) -> {
                     reconfigured |= method.getName().equals("requestTaskReconfiguration");
                     return null;
                 })));
@@ -58,9 +59,13 @@ final class SourceFixture implements AutoCloseable {
     private void startTasks() {
         connector.taskConfigs(2).forEach(config -> {
             JdbcSourceTask task = new JdbcSourceTask();
-            OffsetStorageReader reader = OffsetStorageReader.class.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {OffsetStorageReader.class},
+            OffsetStorageReader reader = OffsetStorageReader.class.cast(Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {OffsetStorageReader.class},
                     (_, _, arguments) -> offsets.get(arguments[0])));
-            task.initialize(SourceTaskContext.class.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SourceTaskContext.class},
+            task.initialize(SourceTaskContext.class.cast(Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {SourceTaskContext.class},
                     (_, method, _) -> method.getName().equals("offsetStorageReader") ? reader : config)));
             task.start(config);
             tasks.add(task);
@@ -101,7 +106,9 @@ final class SourceFixture implements AutoCloseable {
                 errors.add(e.getMessage());
             }
         }
-        records.stream().filter(record -> record.sourceOffset() != null).forEach(record -> offsets.put(record.sourcePartition(), record.sourceOffset()));
+        records.stream()
+                .filter(record -> record.sourceOffset() != null)
+                .forEach(record -> offsets.put(record.sourcePartition(), record.sourceOffset()));
         return records;
     }
 
@@ -147,7 +154,9 @@ final class SourceFixture implements AutoCloseable {
     private void await(String description, Attempt attempt) throws InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!attempt.succeeds()) {
-            assertThat(System.nanoTime()).as("%s within %s; errors: %s", description, TIMEOUT, errors).isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("%s within %s; errors: %s", description, TIMEOUT, errors)
+                    .isLessThan(deadline);
         }
     }
 
@@ -157,7 +166,9 @@ final class SourceFixture implements AutoCloseable {
     }
 
     static List<Object> values(List<SourceRecord> records, String column) {
-        return records.stream().map(record -> ((Struct) record.value()).get(column)).toList();
+        return records.stream()
+                .map(record -> ((Struct) record.value()).get(column))
+                .toList();
     }
 
     @Override

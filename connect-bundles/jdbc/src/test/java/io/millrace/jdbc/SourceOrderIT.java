@@ -24,13 +24,17 @@ class SourceOrderIT {
 
     @BeforeEach
     void table() throws SQLException {
-        database.execute("CREATE TABLE orders (id bigserial PRIMARY KEY, at timestamptz NOT NULL DEFAULT now(), what text)", "CREATE INDEX ON orders (at, id)");
+        database.execute(
+                "CREATE TABLE orders (id bigserial PRIMARY KEY, at timestamptz NOT NULL DEFAULT now(), what text)",
+                "CREATE INDEX ON orders (at, id)");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"incrementing", "timestamp", "timestamp+incrementing"})
     void aRowThatIsCommittedAfterALaterOneIsNotMissed(String mode) throws Exception {
-        try (SourceFixture source = new SourceFixture(database, "mode", mode, "timestamp.column.name", "at"); Connection slow = begin(); Connection other = begin()) {
+        try (SourceFixture source = new SourceFixture(database, "mode", mode, "timestamp.column.name", "at");
+                Connection slow = begin();
+                Connection other = begin()) {
             run(slow, insertBackdated("first"));
             database.execute(insertBackdated("second"));
             assertThat(pollRepeatedly(source)).isEmpty();
@@ -46,13 +50,16 @@ class SourceOrderIT {
     /** Compares with the usual approach, which queries for rows after the highest id seen. */
     @Test
     void aNaivePollerLosesTheRowOfALongTransaction() throws Exception {
-        try (SourceFixture source = new SourceFixture(database, "mode", "incrementing"); Connection slow = begin()) {
+        try (SourceFixture source = new SourceFixture(database, "mode", "incrementing");
+                Connection slow = begin()) {
             run(slow, "INSERT INTO orders (what) VALUES ('first')");
             database.execute("INSERT INTO orders (what) VALUES ('second')");
-            assertThat(database.rows("SELECT id, what FROM orders WHERE id > 0")).containsExactly("2|second");
+            assertThat(database.rows("SELECT id, what FROM orders WHERE id > 0"))
+                    .containsExactly("2|second");
             assertThat(pollRepeatedly(source)).isEmpty();
             slow.commit();
-            assertThat(database.rows("SELECT id, what FROM orders WHERE id > 2")).isEmpty();
+            assertThat(database.rows("SELECT id, what FROM orders WHERE id > 2"))
+                    .isEmpty();
             assertThat(source.values(2, "what")).containsExactly("first", "second");
         }
     }
@@ -62,7 +69,9 @@ class SourceOrderIT {
     void aReadOnlyUserSeesOpenWriters(String mode) throws Exception {
         String login = database.createLogin();
         database.execute("GRANT SELECT ON orders TO " + login);
-        try (SourceFixture source = new SourceFixture(database, "mode", mode, "timestamp.column.name", "at", "connection.user", login); Connection slow = begin()) {
+        try (SourceFixture source = new SourceFixture(
+                        database, "mode", mode, "timestamp.column.name", "at", "connection.user", login);
+                Connection slow = begin()) {
             run(slow, "INSERT INTO orders (what) VALUES ('first')");
             database.execute("INSERT INTO orders (what) VALUES ('second')");
             assertThat(pollRepeatedly(source)).isEmpty();
@@ -74,7 +83,8 @@ class SourceOrderIT {
     @Test
     void aSequenceValueTakenBeforeTheInsertIsNotMissed() throws Exception {
         database.execute("CREATE SEQUENCE of_an_application");
-        try (SourceFixture source = new SourceFixture(database, "mode", "incrementing"); Connection slow = begin()) {
+        try (SourceFixture source = new SourceFixture(database, "mode", "incrementing");
+                Connection slow = begin()) {
             for (String sequence : List.of("orders_id_seq", "of_an_application")) {
                 database.execute("TRUNCATE orders");
                 run(slow, "CREATE TEMP TABLE taken AS SELECT nextval('" + sequence + "') + 100 id");
@@ -90,7 +100,8 @@ class SourceOrderIT {
 
     @Test
     void aRowOfATransactionThatWritesLateIsNotMissed() throws Exception {
-        try (SourceFixture source = new SourceFixture(database, "mode", "timestamp", "timestamp.column.name", "at"); Connection slow = begin()) {
+        try (SourceFixture source = new SourceFixture(database, "mode", "timestamp", "timestamp.column.name", "at");
+                Connection slow = begin()) {
             run(slow, "SELECT 1");
             database.execute("INSERT INTO orders (what) VALUES ('second')");
             assertThat(pollRepeatedly(source)).isEmpty();
@@ -103,7 +114,8 @@ class SourceOrderIT {
     @Test
     void incrementingModeDoesNotWaitForReaders() throws Exception {
         database.execute("CREATE TABLE others (id serial PRIMARY KEY)");
-        try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "table.whitelist", "orders"); Connection reader = begin()) {
+        try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "table.whitelist", "orders");
+                Connection reader = begin()) {
             run(reader, "SELECT * FROM orders", "INSERT INTO others DEFAULT VALUES");
             database.execute("INSERT INTO orders (what) VALUES ('new')");
             assertThat(source.values(1, "what")).containsExactly("new");
@@ -112,11 +124,25 @@ class SourceOrderIT {
 
     @Test
     void writersAreDetectedThroughPartitionsAndViews() throws Exception {
-        database.execute("CREATE TABLE parts (id bigserial, kind int, what text) PARTITION BY LIST (kind)", "CREATE TABLE part_1 PARTITION OF parts FOR VALUES IN (1)",
+        database.execute(
+                "CREATE TABLE parts (id bigserial, kind int, what text) PARTITION BY LIST (kind)",
+                "CREATE TABLE part_1 PARTITION OF parts FOR VALUES IN (1)",
                 "CREATE VIEW seen AS SELECT id, what FROM parts");
         for (String[] pair : new String[][] {{"part_1", "parts"}, {"parts", "part_1"}}) {
-            try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "incrementing.column.name", "id", "query", "SELECT * FROM seen",
-                    "topic.prefix", "seen", "incrementing.initial", database.rows("SELECT coalesce(max(id), 0) FROM parts").getFirst()); Connection slow = begin()) {
+            try (SourceFixture source = new SourceFixture(
+                            database,
+                            "mode",
+                            "incrementing",
+                            "incrementing.column.name",
+                            "id",
+                            "query",
+                            "SELECT * FROM seen",
+                            "topic.prefix",
+                            "seen",
+                            "incrementing.initial",
+                            database.rows("SELECT coalesce(max(id), 0) FROM parts")
+                                    .getFirst());
+                    Connection slow = begin()) {
                 run(slow, "INSERT INTO " + pair[0] + " (kind, what) VALUES (1, 'first')");
                 database.execute("INSERT INTO " + pair[1] + " (kind, what) VALUES (1, 'second')");
                 assertThat(pollRepeatedly(source)).isEmpty();

@@ -20,8 +20,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SourceTypesIT {
 
     /** The CDC connector's lists of these types are lossy, so it adds the server's text. */
-    private static final Set<String> LOSSY = Set.of("numeric[]", "numeric(10,2)[]", "date[]", "time without time zone[]", "time with time zone[]",
-            "timestamp without time zone[]", "timestamp with time zone[]", "timestamp(0) without time zone[]", "ltree[]");
+    private static final Set<String> LOSSY = Set.of(
+            "numeric[]",
+            "numeric(10,2)[]",
+            "date[]",
+            "time without time zone[]",
+            "time with time zone[]",
+            "timestamp without time zone[]",
+            "timestamp with time zone[]",
+            "timestamp(0) without time zone[]",
+            "ltree[]");
 
     /** The CDC connector's driver prints their numbers as 1.0, the server as 1. */
     private static final Set<String> GEOMETRY = Set.of("box", "circle", "line", "lseg", "path", "polygon");
@@ -52,11 +60,15 @@ class SourceTypesIT {
         for (int i = 0; i < table.types().size(); i++) {
             String column = "c" + i;
             String type = table.types().get(i);
-            if (!describe(cdcSchema.field(column).schema()).equals(describe(jdbcSchema.field(column).schema()))) {
-                differences.add(type + " is " + describe(jdbcSchema.field(column).schema()) + ", not " + describe(cdcSchema.field(column).schema()));
+            if (!describe(cdcSchema.field(column).schema())
+                    .equals(describe(jdbcSchema.field(column).schema()))) {
+                differences.add(
+                        type + " is " + describe(jdbcSchema.field(column).schema()) + ", not "
+                                + describe(cdcSchema.field(column).schema()));
             }
             for (int row = 0; row < table.rows() && !LOSSY.contains(type) && !type.equals(HSTORE); row++) {
-                Object expected = plain(((Struct) captured.get(row).value()).getStruct("after").getWithoutDefault(column));
+                Object expected = plain(
+                        ((Struct) captured.get(row).value()).getStruct("after").getWithoutDefault(column));
                 if (GEOMETRY.contains(type) && expected != null) {
                     expected = expected.toString().replace(".0", "");
                 }
@@ -69,8 +81,11 @@ class SourceTypesIT {
         assertThat(differences).isEmpty();
         for (boolean schemas : new boolean[] {true, false}) {
             database.execute("TRUNCATE target");
-            List<SinkRecord> delivered = read.stream().map(record -> CaptureFixture.delivered(record, schemas)).toList();
-            database.tolerantTask("table.name.format", "target", "insert.mode", "upsert", "pk.mode", "record_key").put(delivered);
+            List<SinkRecord> delivered = read.stream()
+                    .map(record -> CaptureFixture.delivered(record, schemas))
+                    .toList();
+            database.tolerantTask("table.name.format", "target", "insert.mode", "upsert", "pk.mode", "record_key")
+                    .put(delivered);
             assertThat(database.problems()).as("schemas.enable=%s", schemas).isEmpty();
             assertThat(table.differences()).as("schemas.enable=%s", schemas).isEmpty();
         }
@@ -79,11 +94,14 @@ class SourceTypesIT {
     /** Omits defaults, which only the CDC connector provides. */
     private static String describe(Schema schema) {
         Map<String, String> parameters = schema.parameters();
-        StringBuilder text = new StringBuilder(schema.type() + " " + schema.name() + " " + schema.version() + " " + parameters + (schema.isOptional() ? " optional" : ""));
+        StringBuilder text = new StringBuilder(schema.type() + " " + schema.name() + " " + schema.version() + " "
+                + parameters + (schema.isOptional() ? " optional" : ""));
         if (schema.type() == Schema.Type.ARRAY) {
             text.append(" of ").append(describe(schema.valueSchema()));
         } else if (schema.type() == Schema.Type.STRUCT) {
-            schema.fields().forEach(field -> text.append(' ').append(field.name()).append(": ").append(describe(field.schema())));
+            schema.fields()
+                    .forEach(field ->
+                            text.append(' ').append(field.name()).append(": ").append(describe(field.schema())));
         }
         return text.toString();
     }
@@ -92,7 +110,10 @@ class SourceTypesIT {
         return switch (value) {
             case byte[] bytes -> HexFormat.of().formatHex(bytes);
             case java.nio.ByteBuffer bytes -> HexFormat.of().formatHex(bytes.array());
-            case Struct struct -> struct.schema().fields().stream().map(field -> plain(struct.get(field))).toList();
+            case Struct struct ->
+                struct.schema().fields().stream()
+                        .map(field -> plain(struct.get(field)))
+                        .toList();
             case List<?> list -> {
                 List<Object> elements = new ArrayList<>();
                 list.forEach(element -> elements.add(plain(element)));

@@ -17,13 +17,20 @@ final class ClusterTopics {
 
     static InternalTopics of(NodeConfig config) {
         ClusterTopics topics = new ClusterTopics(config);
-        return new InternalTopics(topics.of("config", "-configs", 1), topics.of("offset", "-offsets", config.getInt("offset.storage.partitions")),
-                topics.of("status", "-status", config.getInt("status.storage.partitions")), topics.group);
+        return new InternalTopics(
+                topics.of("config", "-configs", 1),
+                topics.of("offset", "-offsets", config.getInt("offset.storage.partitions")),
+                topics.of("status", "-status", config.getInt("status.storage.partitions")),
+                topics.group);
     }
 
     private InternalTopic of(String kind, String suffix, int partitions) {
         String setting = kind + ".storage.topic";
         String name = config.get(setting);
-        return new InternalTopic(name.isEmpty() ? group + suffix : name, partitions, (short) config.getInt(kind + ".storage.replication.factor"), setting);
+        return new InternalTopic(
+                name.isEmpty() ? group + suffix : name,
+                partitions,
+                (short) config.getInt(kind + ".storage.replication.factor"),
+                setting);
     }
 }

@@ -48,7 +48,8 @@ final class ConnectLeadership implements AutoCloseable {
     }
 
     void start() {
-        registration = context.registerService(new String[] {HttpResource.class.getName(), HealthCheck.class.getName()}, doorkeeper, null);
+        registration = context.registerService(
+                new String[] {HttpResource.class.getName(), HealthCheck.class.getName()}, doorkeeper, null);
         subscription = cluster.onChange(changes::release);
         watcher.start();
     }
@@ -118,7 +119,8 @@ final class ConnectLeadership implements AutoCloseable {
         if (leader == null) {
             return "no node runs the connectors yet";
         }
-        return leader.id() == broker.nodeId() ? "this node cannot reach the other nodes, so connectors run on another node"
+        return leader.id() == broker.nodeId()
+                ? "this node cannot reach the other nodes, so connectors run on another node"
                 : "connectors run on node " + leader.id();
     }
 

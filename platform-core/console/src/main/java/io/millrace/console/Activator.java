@@ -27,7 +27,11 @@ public final class Activator implements BundleActivator {
     public void start(BundleContext bundleContext) {
         context = bundleContext;
         page.setFactory(() -> new PageFiles(context.getBundle()));
-        data.setFactory(() -> new PerCallerResource(data.paths(), this::access, false, this::clients,
+        data.setFactory(() -> new PerCallerResource(
+                data.paths(),
+                this::access,
+                false,
+                this::clients,
                 clients -> new PageData(context, NodeConfig.of(context), clients)));
         proxy.setFactory(() -> new PerCallerResource(proxy.paths(), this::access, true, this::clients, RestProxy::new));
         for (LazyResource resource : new LazyResource[] {page, data, proxy}) {

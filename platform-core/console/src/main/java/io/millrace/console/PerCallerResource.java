@@ -28,6 +28,7 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PerCallerResource.class);
     /** The principal on an unsecured node. */
     private static final String PLATFORM = "Platform:console";
+
     private static final String ANONYMOUS = "User:ANONYMOUS";
     /** The host that the audit log shows for clients that all of a user's machines share. */
     private static final String ANY_ADDRESS = "HTTP";
@@ -79,7 +80,11 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
      *                      application on several machines can continue a consumer from another machine
      * @param clients       creates the clients for an {@link Identity#login}
      */
-    PerCallerResource(Set<String> paths, Supplier<Access> access, boolean sharesClients, Function<String, KafkaClients> clients,
+    PerCallerResource(
+            Set<String> paths,
+            Supplier<Access> access,
+            boolean sharesClients,
+            Function<String, KafkaClients> clients,
             Function<KafkaClients, HttpResource> factory) {
         this.access = access;
         this.sharesClients = sharesClients;
@@ -128,7 +133,8 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
         if (state == null) {
             closeIdle(0, callers.size() - MAX_CALLERS + 1);
             if (callers.size() >= MAX_CALLERS) {
-                throw new HttpError(503, "the limit of " + MAX_CALLERS + " concurrent users is reached; try again in a moment");
+                throw new HttpError(
+                        503, "the limit of " + MAX_CALLERS + " concurrent users is reached; try again in a moment");
             }
             KafkaClients callerClients = clients.apply(caller);
             state = new CallerState(factory.apply(callerClients), callerClients);
@@ -140,7 +146,8 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
 
     private void closeIdle(long nanos, int limit) {
         List<CallerState> idle = new ArrayList<>();
-        for (Iterator<CallerState> iterator = callers.values().iterator(); iterator.hasNext() && idle.size() < limit; ) {
+        for (Iterator<CallerState> iterator = callers.values().iterator();
+                iterator.hasNext() && idle.size() < limit; ) {
             CallerState state = iterator.next();
             if (state.isIdleFor(nanos)) {
                 iterator.remove();

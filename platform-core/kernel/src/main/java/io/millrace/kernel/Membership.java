@@ -41,7 +41,12 @@ final class Membership implements AutoCloseable {
     private volatile SharedPlugins sharedPlugins;
 
     /** @param properties the properties of the OSGi services that this class registers */
-    Membership(BundleContext context, Cluster cluster, HttpListener http, LivePlugins plugins, StatusResource status,
+    Membership(
+            BundleContext context,
+            Cluster cluster,
+            HttpListener http,
+            LivePlugins plugins,
+            StatusResource status,
             Dictionary<String, ?> properties) {
         this.context = context;
         this.http = http;
@@ -96,7 +101,11 @@ final class Membership implements AutoCloseable {
         if (cluster == null || self < 0) {
             return false;
         }
-        String kafka = cluster.nodes().stream().filter(node -> node.id() == self).findFirst().map(node -> node.address()).orElse("");
+        String kafka = cluster.nodes().stream()
+                .filter(node -> node.id() == self)
+                .findFirst()
+                .map(node -> node.address())
+                .orElse("");
         String host = kafka.substring(0, Math.max(0, kafka.lastIndexOf(':'))).replaceAll("[\\[\\]]", "");
         byte[] address = http.address(host).getBytes(StandardCharsets.UTF_8);
         String id = Integer.toString(self);
@@ -107,7 +116,9 @@ final class Membership implements AutoCloseable {
             }
             return true;
         } catch (RuntimeException e) {
-            LOG.warn("cannot publish the REST address and the offline nodes to the cluster, will retry: {}", e.getMessage());
+            LOG.warn(
+                    "cannot publish the REST address and the offline nodes to the cluster, will retry: {}",
+                    e.getMessage());
             return false;
         }
     }

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /** Presents the external Kafka cluster as the platform's broker. */
-record RemoteBroker(ClusterSettings cluster, String clusterId, Group group, Set<String> platformTopics) implements Broker, PlatformTopics {
+record RemoteBroker(ClusterSettings cluster, String clusterId, Group group, Set<String> platformTopics)
+        implements Broker, PlatformTopics {
 
     @Override
     public String bootstrapServers() {
@@ -42,6 +43,6 @@ record RemoteBroker(ClusterSettings cluster, String clusterId, Group group, Set<
     /** Does nothing: membership on an external cluster needs a session, so the group looks empty between commits. */
     @Override
     public GroupMember join(String job, String clientId, Map<String, Integer> partitions) {
-        return () -> { };
+        return () -> {};
     }
 }

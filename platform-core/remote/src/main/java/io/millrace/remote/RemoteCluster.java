@@ -7,9 +7,9 @@ import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.PluginScope;
+import io.millrace.remote.group.AccessErrors;
 import io.millrace.remote.group.Group;
 import io.millrace.remote.group.Identity;
-import io.millrace.remote.group.AccessErrors;
 import io.millrace.remote.group.WaitReporter;
 import io.millrace.remote.log.RemoteLogs;
 import io.millrace.remote.settings.ClusterSettings;
@@ -41,7 +41,8 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
     private final Identity identity;
     private final List<ServiceRegistration<?>> services = new ArrayList<>();
     private final ServiceRegistration<HttpResource> waitingResource;
-    private final Thread connectThread = Thread.ofPlatform().daemon().name("kafka-cluster").unstarted(this::open);
+    private final Thread connectThread =
+            Thread.ofPlatform().daemon().name("kafka-cluster").unstarted(this::open);
     private final WaitReporter connectionWait;
     private volatile boolean connected;
     private volatile Group group;
@@ -71,9 +72,12 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
             String clusterId = connect();
             NodeConfig config = NodeConfig.of(context);
             Set<String> names = ClusterSettings.stateTopics(config);
-            StateTopics topics = new StateTopics(admin, clusterId, names, config.data().resolve(StateTopics.FILE));
+            StateTopics topics =
+                    new StateTopics(admin, clusterId, names, config.data().resolve(StateTopics.FILE));
             // Check before anything recreates a lost topic.
-            for (Optional<String> problem = topics.startupProblem(); problem.isPresent(); problem = topics.startupProblem()) {
+            for (Optional<String> problem = topics.startupProblem();
+                    problem.isPresent();
+                    problem = topics.startupProblem()) {
                 reportWaiting(problem.get());
                 Thread.sleep(RETRY_BACKOFF_MS);
             }
@@ -88,7 +92,8 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
             synchronized (services) {
                 services.add(context.registerService(LocalLogs.class, logs, null));
                 services.add(context.registerService(Cluster.class, group, null));
-                services.add(context.registerService(Broker.class, new RemoteBroker(settings, clusterId, group, names), null));
+                services.add(context.registerService(
+                        Broker.class, new RemoteBroker(settings, clusterId, group, names), null));
                 services.add(context.registerService(HealthCheck.class, topics, null));
             }
             topics.watch();
@@ -105,8 +110,12 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
                 }
                 return admin.describeCluster().clusterId().get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
-                reportWaiting(e.getCause() instanceof UnsupportedVersionException unsupported ? "the cluster is too old, Kafka 2.4 or later is required: " + unsupported.getMessage()
-                        : e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException ? "no broker responds" : AccessErrors.describe(e.getCause(), "DESCRIBE on the cluster"));
+                reportWaiting(
+                        e.getCause() instanceof UnsupportedVersionException unsupported
+                                ? "the cluster is too old, Kafka 2.4 or later is required: " + unsupported.getMessage()
+                                : e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException
+                                        ? "no broker responds"
+                                        : AccessErrors.describe(e.getCause(), "DESCRIBE on the cluster"));
             } catch (TimeoutException e) {
                 reportWaiting("no broker responds");
             } catch (KafkaException e) {

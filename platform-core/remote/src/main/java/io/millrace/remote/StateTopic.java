@@ -29,13 +29,16 @@ record StateTopic(String name, String id, String policy) {
         if (id == null) {
             return Optional.of("topic " + name + " has been deleted, including the state that this node stored in it");
         }
-        return knownId.equals(id) || knownId.equals(NO_ID) || id.equals(NO_ID) ? Optional.empty()
+        return knownId.equals(id) || knownId.equals(NO_ID) || id.equals(NO_ID)
+                ? Optional.empty()
                 : Optional.of("topic " + name + " has been deleted and created again, so the state that this node"
                         + " stored in it may be lost");
     }
 
     Optional<String> risk() {
-        return policy.equals(COMPACT) ? Optional.empty() : Optional.of("topic " + name + " has cleanup.policy=" + policy
-                + ", so retention will delete the state in it; set cleanup.policy=compact with kafka-configs");
+        return policy.equals(COMPACT)
+                ? Optional.empty()
+                : Optional.of("topic " + name + " has cleanup.policy=" + policy
+                        + ", so retention will delete the state in it; set cleanup.policy=compact with kafka-configs");
     }
 }

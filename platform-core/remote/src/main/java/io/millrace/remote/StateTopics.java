@@ -96,7 +96,8 @@ final class StateTopics implements HealthCheck {
             }
             String key = clusterId + "/" + name;
             Optional<String> loss = topic.loss(knownIds.getProperty(key))
-                    .map(message -> message + "; to continue with the current state, remove the topic's line from " + file);
+                    .map(message ->
+                            message + "; to continue with the current state, remove the topic's line from " + file);
             loss.ifPresent(losses::add);
             loss.or(topic::risk).ifPresent(problem -> found.add(finding(name, problem)));
             if (loss.isEmpty() && topic.isUsable()) {
@@ -113,9 +114,10 @@ final class StateTopics implements HealthCheck {
     /** @return null if the name is invalid or access is denied; the topic's users report these errors */
     private StateTopic describe(String name) throws InterruptedException, ExecutionException, TimeoutException {
         try {
-            Uuid id = get(admin.describeTopics(List.of(name)).topicNameValues().get(name)).topicId();
-            return new StateTopic(name, id == null || id.equals(Uuid.ZERO_UUID) ? StateTopic.NO_ID : id.toString(),
-                    policy(name));
+            Uuid id = get(admin.describeTopics(List.of(name)).topicNameValues().get(name))
+                    .topicId();
+            return new StateTopic(
+                    name, id == null || id.equals(Uuid.ZERO_UUID) ? StateTopic.NO_ID : id.toString(), policy(name));
         } catch (ExecutionException e) {
             return switch (e.getCause()) {
                 case UnknownTopicOrPartitionException _ -> StateTopic.missing(name);
@@ -128,7 +130,9 @@ final class StateTopics implements HealthCheck {
     private String policy(String name) throws InterruptedException, ExecutionException, TimeoutException {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
         try {
-            ConfigEntry policy = get(admin.describeConfigs(List.of(resource)).values().get(resource))
+            ConfigEntry policy = get(admin.describeConfigs(List.of(resource))
+                            .values()
+                            .get(resource))
                     .get("cleanup.policy");
             return policy == null ? StateTopic.COMPACT : policy.value();
         } catch (ExecutionException e) {
@@ -152,8 +156,12 @@ final class StateTopics implements HealthCheck {
 
     private void write(Properties knownIds) throws IOException {
         Path next = file.resolveSibling(FILE + ".new");
-        try (var writer = Files.newBufferedWriter(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC)) {
+        try (var writer = Files.newBufferedWriter(
+                next,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.SYNC)) {
             knownIds.store(writer, "CLUSTER/TOPIC=ID of the topics that hold this node's state");
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

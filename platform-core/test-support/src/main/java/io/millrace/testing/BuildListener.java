@@ -41,7 +41,9 @@ public final class BuildListener implements LauncherSessionListener {
     @Override
     public void launcherSessionClosed(LauncherSession session) {
         Path module = Path.of("").toAbsolutePath();
-        Path root = Path.of(properties.getProperty("millrace.root", "")).toAbsolutePath().normalize();
+        Path root = Path.of(properties.getProperty("millrace.root", ""))
+                .toAbsolutePath()
+                .normalize();
         ReplayCommand replay = new ReplayCommand(
                 root.relativize(module).toString(), properties.getProperty("millrace.suite", ""), Seed.get());
         outcomes.skips().forEach(skip -> out.println("SKIPPED " + skip));
@@ -58,7 +60,9 @@ public final class BuildListener implements LauncherSessionListener {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<Outcomes.Skip> rejected = outcomes.skips().stream().filter(skip -> !allowed.allows(skip.message())).toList();
+        List<Outcomes.Skip> rejected = outcomes.skips().stream()
+                .filter(skip -> !allowed.allows(skip.message()))
+                .toList();
         if (!rejected.isEmpty()) {
             throw new IllegalStateException("tests were skipped in a strict build: " + rejected
                     + "; install what they need in .ci/install, or add the skip and a reason to " + ALLOWED_SKIPS);

@@ -57,8 +57,10 @@ final class Outcomes implements TestExecutionListener {
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         switch (result.getStatus()) {
-            case ABORTED -> skips.add(
-                    new Skip(locate(test), result.getThrowable().map(Throwable::getMessage).orElse("no reason given")));
+            case ABORTED ->
+                skips.add(new Skip(
+                        locate(test),
+                        result.getThrowable().map(Throwable::getMessage).orElse("no reason given")));
             case FAILED -> failures.add(locate(test));
             case SUCCESSFUL -> {}
         }

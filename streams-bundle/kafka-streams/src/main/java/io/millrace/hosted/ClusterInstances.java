@@ -1,7 +1,7 @@
 package io.millrace.hosted;
 
-import io.millrace.api.cluster.Cluster.Subscription;
 import io.millrace.api.cluster.Cluster;
+import io.millrace.api.cluster.Cluster.Subscription;
 import io.millrace.api.cluster.ClusterNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -26,6 +26,7 @@ final class ClusterInstances {
     private static final Pattern PROCESS_ID = Pattern.compile("-" + UUID_REGEX + "(?=-\\d+$)");
     /** The heartbeat bounds how soon a rebalance is noticed. The session timeout covers undetected node failures. */
     private static final String HEARTBEAT_INTERVAL_MS = "500";
+
     private static final String SESSION_TIMEOUT_MS = "10000";
 
     private final Supplier<Cluster> cluster;
@@ -44,14 +45,20 @@ final class ClusterInstances {
 
     private Set<Integer> liveNodes() {
         Cluster current = cluster.get();
-        return current == null ? Set.of() : current.nodes().stream().filter(ClusterNode::live).map(ClusterNode::id).collect(Collectors.toCollection(TreeSet::new));
+        return current == null
+                ? Set.of()
+                : current.nodes().stream()
+                        .filter(ClusterNode::live)
+                        .map(ClusterNode::id)
+                        .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Adds the settings for static group membership if this node is part of a cluster. */
     void configure(String job, Properties properties) {
         if (isClustered()) {
             properties.put("main.consumer.group.instance.id", groupInstanceId(job, nodeId.getAsInt()));
-            if (!properties.containsKey("session.timeout.ms") && !properties.containsKey("consumer.session.timeout.ms")) {
+            if (!properties.containsKey("session.timeout.ms")
+                    && !properties.containsKey("consumer.session.timeout.ms")) {
                 properties.putIfAbsent("main.consumer.session.timeout.ms", SESSION_TIMEOUT_MS);
                 properties.putIfAbsent("main.consumer.heartbeat.interval.ms", HEARTBEAT_INTERVAL_MS);
             }
@@ -62,26 +69,32 @@ final class ClusterInstances {
         return job + "-node-" + node;
     }
 
-    /** Replaces the process id in a Kafka Streams transactional id, which can change, by one derived from the node id. */
+    /**
+     * Replaces the process id in a Kafka Streams transactional id, which can change, by one derived from the node id.
+     */
     String transactionalId(String original) {
         return isClustered() ? PROCESS_ID.matcher(original).replaceFirst("-" + processId(nodeId.getAsInt())) : original;
     }
 
     private static String processId(int node) {
-        return UUID.nameUUIDFromBytes(("node " + node).getBytes(StandardCharsets.US_ASCII)).toString();
+        return UUID.nameUUIDFromBytes(("node " + node).getBytes(StandardCharsets.US_ASCII))
+                .toString();
     }
 
     /** Returns whether a member id or transactional id of the job belongs to another live node. */
     boolean belongsToAnotherLiveNode(String job, String id) {
         int localId = nodeId.getAsInt();
-        return liveNodes().stream().filter(node -> node != localId).anyMatch(node -> id.startsWith(groupInstanceId(job, node) + "-") || id.startsWith(job + "-" + processId(node) + "-"));
+        return liveNodes().stream()
+                .filter(node -> node != localId)
+                .anyMatch(node -> id.startsWith(groupInstanceId(job, node) + "-")
+                        || id.startsWith(job + "-" + processId(node) + "-"));
     }
 
     /** Runs a cleanup on the live node with the lowest id whenever a node goes offline. */
     Subscription onNodeLoss(Runnable cleanup) {
         Cluster current = cluster.get();
         if (current == null) {
-            return () -> { };
+            return () -> {};
         }
         AtomicReference<Set<Integer>> previousLive = new AtomicReference<>(liveNodes());
         return current.onChange(() -> {

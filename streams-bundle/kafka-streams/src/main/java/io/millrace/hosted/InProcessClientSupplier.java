@@ -22,7 +22,8 @@ final class InProcessClientSupplier extends DefaultKafkaClientSupplier {
 
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
-        config.computeIfPresent(ProducerConfig.TRANSACTIONAL_ID_CONFIG, (_, id) -> instances.transactionalId((String) id));
+        config.computeIfPresent(
+                ProducerConfig.TRANSACTIONAL_ID_CONFIG, (_, id) -> instances.transactionalId((String) id));
         return Producers.of(logs, principal, config);
     }
 }

@@ -29,8 +29,10 @@ record JobStateDirectory(Path path) {
             }
             return bytes;
         } catch (IOException | UncheckedIOException e) {
-            throw new IllegalStateException("cannot delete the stale state of job " + job + " in " + path + ": " + e
-                    + "; delete the directory and restart the job", e);
+            throw new IllegalStateException(
+                    "cannot delete the stale state of job " + job + " in " + path + ": " + e
+                            + "; delete the directory and restart the job",
+                    e);
         }
     }
 }

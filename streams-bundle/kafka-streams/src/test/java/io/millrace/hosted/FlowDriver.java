@@ -34,7 +34,9 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 
-/** Runs a topology's real tasks on the calling thread, over in-memory topics. A {@link #crash} loses uncommitted work. */
+/**
+ * Runs a topology's real tasks on the calling thread, over in-memory topics. A {@link #crash} loses uncommitted work.
+ */
 final class FlowDriver implements AutoCloseable {
 
     private Flow flow;
@@ -54,39 +56,44 @@ final class FlowDriver implements AutoCloseable {
      * @param inputs    the partition count of each source topic
      * @param heapBytes the heap budget for state
      */
-    FlowDriver(Supplier<Topology> program, Settings settings, Map<String, Integer> inputs, long heapBytes) throws ReflectiveOperationException {
+    FlowDriver(Supplier<Topology> program, Settings settings, Map<String, Integer> inputs, long heapBytes)
+            throws ReflectiveOperationException {
         partitionCounts.putAll(inputs);
         StreamsConfig config = new StreamsConfig(settings.properties());
         Shape shape = Shape.of(program.get(), config);
-        flow = new TopologyFlow(config, shape.builder(), shape.kept(), new HeapBudget(heapBytes), new TopologyFlow.Source() {
-            @Override
-            public long clear() {
-                return settings.forget();
-            }
+        flow = new TopologyFlow(
+                config, shape.builder(), shape.kept(), new HeapBudget(heapBytes), new TopologyFlow.Source() {
+                    @Override
+                    public long clear() {
+                        return settings.forget();
+                    }
 
-            @Override
-            public PluginScope scope() {
-                return PluginScope.of(FlowDriver.class.getClassLoader());
-            }
+                    @Override
+                    public PluginScope scope() {
+                        return PluginScope.of(FlowDriver.class.getClassLoader());
+                    }
 
-            @Override
-            public InternalTopologyBuilder builder() {
-                try {
-                    return Shape.builder(program.get()).rewriteTopology(config);
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException(e);
-                }
-            }
+                    @Override
+                    public InternalTopologyBuilder builder() {
+                        try {
+                            return Shape.builder(program.get()).rewriteTopology(config);
+                        } catch (ReflectiveOperationException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    }
 
-            @Override
-            public Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
-                return shape.among(topology).lacks(partitions);
-            }
-        });
+                    @Override
+                    public Optional<String> waitReason(
+                            InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
+                        return shape.among(topology).lacks(partitions);
+                    }
+                });
         start();
     }
 
-    /** Commits, then creates, expands or deletes source topics, and restarts. A partition count of 0 deletes a topic. */
+    /**
+     * Commits, then creates, expands or deletes source topics, and restarts. A partition count of 0 deletes a topic.
+     */
     void changeTopics(Map<String, Integer> inputs) {
         commit();
         partitionCounts.putAll(inputs);
@@ -98,7 +105,10 @@ final class FlowDriver implements AutoCloseable {
 
     /** Describes what the flow is waiting for. Returns an empty string if it is running. */
     String waitReason() {
-        return flow.lacks(topic -> partitionCounts.containsKey(topic) ? OptionalInt.of(partitionCounts.get(topic)) : OptionalInt.empty()).orElse("");
+        return flow.lacks(topic -> partitionCounts.containsKey(topic)
+                        ? OptionalInt.of(partitionCounts.get(topic))
+                        : OptionalInt.empty())
+                .orElse("");
     }
 
     private int count(String topic) {
@@ -106,7 +116,10 @@ final class FlowDriver implements AutoCloseable {
     }
 
     private void start() {
-        flow = flow.among(flow.pattern().map(pattern -> partitionCounts.keySet().stream().filter(pattern).collect(Collectors.toSet())).orElse(Set.of()));
+        flow = flow.among(flow.pattern()
+                .map(pattern ->
+                        partitionCounts.keySet().stream().filter(pattern).collect(Collectors.toSet()))
+                .orElse(Set.of()));
         if (!waitReason().isEmpty()) {
             attempt = (_, _, _, _) -> null;
             return;
@@ -120,7 +133,9 @@ final class FlowDriver implements AutoCloseable {
                 task.prepare();
                 for (String changelog : task.changelogs()) {
                     TopicPartition from = new TopicPartition(changelog, partition);
-                    long limit = flow.parts().get(part).sources().contains(changelog) ? positions.getOrDefault(from, 0L) : Long.MAX_VALUE;
+                    long limit = flow.parts().get(part).sources().contains(changelog)
+                            ? positions.getOrDefault(from, 0L)
+                            : Long.MAX_VALUE;
                     for (Record record : records(from, 0)) {
                         if (record.offset() < limit) {
                             task.restore(changelog, record);
@@ -131,7 +146,12 @@ final class FlowDriver implements AutoCloseable {
                 for (InputPartition input : task.inputs()) {
                     TopicPartition topicPartition = new TopicPartition(input.topic(), input.partition());
                     deliveredOffsets.put(topicPartition, positions.getOrDefault(topicPartition, 0L));
-                    input.start(positions.getOrDefault(topicPartition, 0L), () -> deliveredOffsets.get(topicPartition) >= log(topicPartition).size(), () -> log(topicPartition).size(), () -> true);
+                    input.start(
+                            positions.getOrDefault(topicPartition, 0L),
+                            () -> deliveredOffsets.get(topicPartition)
+                                    >= log(topicPartition).size(),
+                            () -> log(topicPartition).size(),
+                            () -> true);
                 }
                 tasks.add(task);
             }
@@ -144,16 +164,27 @@ final class FlowDriver implements AutoCloseable {
 
     private Iterable<Record> records(TopicPartition partition, long from) {
         List<SimpleRecord> log = log(partition);
-        return MemoryRecords.withRecords(from, Compression.NONE, log.subList((int) from, log.size()).toArray(SimpleRecord[]::new)).records();
+        return MemoryRecords.withRecords(
+                        from,
+                        Compression.NONE,
+                        log.subList((int) from, log.size()).toArray(SimpleRecord[]::new))
+                .records();
     }
 
     private void send(String topic, int partition, byte[] key, byte[] value, long timestamp, Iterable<Header> headers) {
-        uncommitted.add(new Sent(partitionFor(topic, partition, key), new SimpleRecord(timestamp, key, value, Utils.toList(headers.iterator()).toArray(Header[]::new))));
+        uncommitted.add(new Sent(
+                partitionFor(topic, partition, key),
+                new SimpleRecord(
+                        timestamp, key, value, Utils.toList(headers.iterator()).toArray(Header[]::new))));
     }
 
     private TopicPartition partitionFor(String topic, int partition, byte[] key) {
         int count = Math.max(1, count(topic));
-        return new TopicPartition(topic, partition != Output.BY_KEY ? partition : key == null ? 0 : BuiltInPartitioner.partitionForKey(key, count));
+        return new TopicPartition(
+                topic,
+                partition != Output.BY_KEY
+                        ? partition
+                        : key == null ? 0 : BuiltInPartitioner.partitionForKey(key, count));
     }
 
     /** Appends a record to an input topic. */
@@ -199,8 +230,11 @@ final class FlowDriver implements AutoCloseable {
                 TopicPartition topicPartition = new TopicPartition(input.topic(), input.partition());
                 long from = deliveredOffsets.get(topicPartition);
                 if (from < log(topicPartition).size()) {
-                    deliveredOffsets.put(topicPartition, (long) log(topicPartition).size());
-                    input.add(new Chunk(records(topicPartition, from).iterator(), log(topicPartition).size()));
+                    deliveredOffsets.put(
+                            topicPartition, (long) log(topicPartition).size());
+                    input.add(new Chunk(
+                            records(topicPartition, from).iterator(),
+                            log(topicPartition).size()));
                 }
                 input.failure().ifPresent(failure -> {
                     throw failure;
@@ -238,12 +272,18 @@ final class FlowDriver implements AutoCloseable {
 
     /** Returns the committed records of a topic, ordered by partition. */
     List<SimpleRecord> read(String topic) {
-        return topics.keySet().stream().filter(partition -> partition.topic().equals(topic)).sorted(Comparator.comparingInt(TopicPartition::partition))
-                .flatMap(partition -> log(partition).stream()).toList();
+        return topics.keySet().stream()
+                .filter(partition -> partition.topic().equals(topic))
+                .sorted(Comparator.comparingInt(TopicPartition::partition))
+                .flatMap(partition -> log(partition).stream())
+                .toList();
     }
 
     Optional<String> query(String store, String key) {
-        return tasks.stream().map(task -> task.ask(store, key)).flatMap(Optional::stream).findFirst();
+        return tasks.stream()
+                .map(task -> task.ask(store, key))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     long dropped() {

@@ -35,9 +35,15 @@ class KafkaStreamsOracleTest {
     private static final long FIRST = Seed.get();
 
     /** Makes outer joins and closed windows emit their results immediately, independent of the wall clock. */
-    private static final Map<String, String> CONFIG = Map.of("default.key.serde", Serdes.StringSerde.class.getName(), "default.value.serde", Serdes.StringSerde.class.getName(),
-            InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_OUTER_JOIN_SPURIOUS_RESULTS_FIX, "0",
-            InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_WINDOWED_AGGREGATION, "0");
+    private static final Map<String, String> CONFIG = Map.of(
+            "default.key.serde",
+            Serdes.StringSerde.class.getName(),
+            "default.value.serde",
+            Serdes.StringSerde.class.getName(),
+            InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_OUTER_JOIN_SPURIOUS_RESULTS_FIX,
+            "0",
+            InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_WINDOWED_AGGREGATION,
+            "0");
 
     /** One input record. */
     private record Input(String topic, byte[] key, byte[] value, long timestamp, Header header) {}
@@ -50,9 +56,15 @@ class KafkaStreamsOracleTest {
             now += random.nextInt(4);
             String topic = RandomProgram.INPUTS.get(random.nextInt(4));
             byte[] key = random.nextInt(20) == 0 && topic.compareTo("c") < 0 ? null : bytes("k" + random.nextInt(5));
-            byte[] value = random.nextInt(10) == 0 && topic.compareTo("c") > 0 ? null : bytes("v" + random.nextInt(1_000));
+            byte[] value =
+                    random.nextInt(10) == 0 && topic.compareTo("c") > 0 ? null : bytes("v" + random.nextInt(1_000));
             long timestamp = random.nextInt(4) == 0 ? now - random.nextInt(40) : now;
-            inputs.add(new Input(hasPattern && topic.equals("a") && i % 2 == 0 ? "a2" : topic, key, value, timestamp, new RecordHeader("n", bytes(Integer.toString(i)))));
+            inputs.add(new Input(
+                    hasPattern && topic.equals("a") && i % 2 == 0 ? "a2" : topic,
+                    key,
+                    value,
+                    timestamp,
+                    new RecordHeader("n", bytes(Integer.toString(i)))));
         }
         return inputs;
     }
@@ -69,17 +81,34 @@ class KafkaStreamsOracleTest {
         return Settings.of("job", CONFIG, "localhost:1", state);
     }
 
-    private static Map<String, List<String>> expected(RandomProgram program, List<Input> inputs, Path state) throws Exception {
+    private static Map<String, List<String>> expected(RandomProgram program, List<Input> inputs, Path state)
+            throws Exception {
         Map<String, List<String>> results = new HashMap<>();
-        try (TopologyTestDriver driver = new TopologyTestDriver(program.get(), settings(state).properties())) {
+        try (TopologyTestDriver driver =
+                new TopologyTestDriver(program.get(), settings(state).properties())) {
             Map<String, TestInputTopic<byte[], byte[]>> topics = new HashMap<>();
             for (Input input : inputs) {
-                topics.computeIfAbsent(input.topic(), name -> driver.createInputTopic(name, new ByteArraySerializer(), new ByteArraySerializer()))
-                        .pipeInput(new TestRecord<>(input.key(), input.value(), new RecordHeaders(new Header[] {input.header()}), input.timestamp()));
+                topics.computeIfAbsent(
+                                input.topic(),
+                                name -> driver.createInputTopic(
+                                        name, new ByteArraySerializer(), new ByteArraySerializer()))
+                        .pipeInput(new TestRecord<>(
+                                input.key(),
+                                input.value(),
+                                new RecordHeaders(new Header[] {input.header()}),
+                                input.timestamp()));
             }
             for (String topic : program.outputs()) {
-                results.put(topic, driver.createOutputTopic(topic, new ByteArrayDeserializer(), new ByteArrayDeserializer()).readRecordsToList().stream()
-                        .map(record -> text(record.key()) + "=" + text(record.value()) + "@" + record.timestamp() + describe(record.headers().toArray())).toList());
+                results.put(
+                        topic,
+                        driver
+                                .createOutputTopic(topic, new ByteArrayDeserializer(), new ByteArrayDeserializer())
+                                .readRecordsToList()
+                                .stream()
+                                .map(record ->
+                                        text(record.key()) + "=" + text(record.value()) + "@" + record.timestamp()
+                                                + describe(record.headers().toArray()))
+                                .toList());
             }
         }
         return results;
@@ -94,7 +123,8 @@ class KafkaStreamsOracleTest {
     }
 
     private static String describe(SimpleRecord record) {
-        return text(Utils.toNullableArray(record.key())) + "=" + text(Utils.toNullableArray(record.value())) + "@" + record.timestamp() + describe(record.headers());
+        return text(Utils.toNullableArray(record.key())) + "=" + text(Utils.toNullableArray(record.value())) + "@"
+                + record.timestamp() + describe(record.headers());
     }
 
     @Test
@@ -127,7 +157,11 @@ class KafkaStreamsOracleTest {
             return;
         }
         Random random = new Random(seed);
-        try (FlowDriver driver = new FlowDriver(program, settings(directory.resolve("ours-" + seed)), Map.of("a", 1, "a2", 1, "b", 1, "t", 1, "u", 1), heap)) {
+        try (FlowDriver driver = new FlowDriver(
+                program,
+                settings(directory.resolve("ours-" + seed)),
+                Map.of("a", 1, "a2", 1, "b", 1, "t", 1, "u", 1),
+                heap)) {
             for (Input input : inputs) {
                 driver.feed(input.topic(), input.key(), input.value(), input.timestamp(), input.header());
                 driver.drain();
@@ -137,7 +171,10 @@ class KafkaStreamsOracleTest {
                 }
             }
             for (String topic : program.outputs()) {
-                assertThat(driver.read(topic)).as("%s, topic %s", program, topic).extracting(KafkaStreamsOracleTest::describe).containsExactlyElementsOf(expected.get(topic));
+                assertThat(driver.read(topic))
+                        .as("%s, topic %s", program, topic)
+                        .extracting(KafkaStreamsOracleTest::describe)
+                        .containsExactlyElementsOf(expected.get(topic));
             }
         }
     }

@@ -19,10 +19,17 @@ class MissingSerdeTest {
     @Test
     void aMissingSerdeFailsWithTheStoreNameAndTheFix() throws Exception {
         Settings settings = Settings.of("prices", Map.of(), "localhost:9092", directory);
-        assertThatThrownBy(() -> new FlowDriver(() -> {
-            StreamsBuilder builder = new StreamsBuilder();
-            builder.table("prices", Consumed.with(Serdes.String(), Serdes.String())).mapValues(String::length, Materialized.as("lengths"));
-            return builder.build();
-        }, settings, Map.of("prices", 1), 1 << 20)).hasMessageContaining("store lengths").hasMessageContaining("Please specify a key serde");
+        assertThatThrownBy(() -> new FlowDriver(
+                        () -> {
+                            StreamsBuilder builder = new StreamsBuilder();
+                            builder.table("prices", Consumed.with(Serdes.String(), Serdes.String()))
+                                    .mapValues(String::length, Materialized.as("lengths"));
+                            return builder.build();
+                        },
+                        settings,
+                        Map.of("prices", 1),
+                        1 << 20))
+                .hasMessageContaining("store lengths")
+                .hasMessageContaining("Please specify a key serde");
     }
 }

@@ -26,8 +26,8 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.kstream.SessionWindows;
 import org.apache.kafka.streams.kstream.SlidingWindows;
 import org.apache.kafka.streams.kstream.StreamJoined;
-import org.apache.kafka.streams.kstream.Suppressed.BufferConfig;
 import org.apache.kafka.streams.kstream.Suppressed;
+import org.apache.kafka.streams.kstream.Suppressed.BufferConfig;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.processor.StateStore;
@@ -61,7 +61,9 @@ final class RandomProgram implements Supplier<Topology> {
         random = new Random(seed);
         StreamsBuilder builder = new StreamsBuilder();
         Consumed<String, String> strings = Consumed.with(STRING, STRING);
-        streams = new ArrayList<>(List.of(hasPattern() ? builder.stream(Pattern.compile("a\\d*"), strings) : builder.stream("a", strings), builder.stream("b", strings)));
+        streams = new ArrayList<>(List.of(
+                hasPattern() ? builder.stream(Pattern.compile("a\\d*"), strings) : builder.stream("a", strings),
+                builder.stream("b", strings)));
         tables = new ArrayList<>(List.of(builder.table("t", strings, materialized()), builder.table("u", strings)));
         int steps = 2 + random.nextInt(5);
         for (int i = 0; i < steps; i++) {
@@ -72,8 +74,10 @@ final class RandomProgram implements Supplier<Topology> {
             }
         }
         outputs = 0;
-        streams.subList(2, streams.size()).forEach(stream -> stream.to("out-" + outputs++, Produced.with(STRING, STRING)));
-        tables.subList(2, tables.size()).forEach(table -> table.toStream().to("out-" + outputs++, Produced.with(STRING, STRING)));
+        streams.subList(2, streams.size())
+                .forEach(stream -> stream.to("out-" + outputs++, Produced.with(STRING, STRING)));
+        tables.subList(2, tables.size())
+                .forEach(table -> table.toStream().to("out-" + outputs++, Produced.with(STRING, STRING)));
         return builder.build();
     }
 
@@ -123,8 +127,11 @@ final class RandomProgram implements Supplier<Topology> {
         switch (choose("stream", 15)) {
             case 0 -> streams.add(stream.filter((_, value) -> value != null && value.length() % 3 != 0));
             case 1 -> streams.add(stream.mapValues(value -> value + "'"));
-            case 2 -> streams.add(stream.flatMapValues(value -> value == null ? List.of() : List.of(value, value + "2")));
-            case 3 -> streams.add(stream.map((key, value) -> new KeyValue<>(value == null ? key : "k" + value.length() % 3, value)));
+            case 2 ->
+                streams.add(stream.flatMapValues(value -> value == null ? List.of() : List.of(value, value + "2")));
+            case 3 ->
+                streams.add(stream.map(
+                        (key, value) -> new KeyValue<>(value == null ? key : "k" + value.length() % 3, value)));
             case 4 -> streams.add(stream.merge(stream()));
             case 5 -> tables.add(grouped(stream).reduce((one, two) -> tail(one + two), materialized()));
             case 6 -> tables.add(grouped(stream).count().mapValues(count -> "n" + count));
@@ -145,31 +152,48 @@ final class RandomProgram implements Supplier<Topology> {
     }
 
     private KGroupedStream<String, String> grouped(KStream<String, String> stream) {
-        return random.nextBoolean() ? stream.groupByKey(Grouped.with(STRING, STRING))
-                : stream.groupBy((key, value) -> value == null ? key : "k" + value.length() % 4, Grouped.with(STRING, STRING));
+        return random.nextBoolean()
+                ? stream.groupByKey(Grouped.with(STRING, STRING))
+                : stream.groupBy(
+                        (key, value) -> value == null ? key : "k" + value.length() % 4, Grouped.with(STRING, STRING));
     }
 
     private void windows(KGroupedStream<String, String> grouped) {
         Materialized<String, String, WindowStore<Bytes, byte[]>> store = materialized();
         KTable<Windowed<String>, String> table = switch (choose("windows", 4)) {
-            case 0 -> grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(ms(10))).reduce((one, two) -> tail(one + two), store);
-            case 1 -> grouped.windowedBy(TimeWindows.ofSizeAndGrace(ms(20), ms(10)).advanceBy(ms(5))).aggregate(() -> "", (_, value, all) -> tail(all + value), store);
-            case 2 -> grouped.windowedBy(SlidingWindows.ofTimeDifferenceAndGrace(ms(10), ms(20))).aggregate(() -> "", (_, value, all) -> tail(all + value), store);
-            default -> grouped.windowedBy(TimeWindows.ofSizeAndGrace(ms(15), ms(5))).emitStrategy(EmitStrategy.onWindowClose())
-                    .reduce((one, two) -> tail(one + two), store);
+            case 0 ->
+                grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(ms(10))).reduce((one, two) -> tail(one + two), store);
+            case 1 ->
+                grouped.windowedBy(TimeWindows.ofSizeAndGrace(ms(20), ms(10)).advanceBy(ms(5)))
+                        .aggregate(() -> "", (_, value, all) -> tail(all + value), store);
+            case 2 ->
+                grouped.windowedBy(SlidingWindows.ofTimeDifferenceAndGrace(ms(10), ms(20)))
+                        .aggregate(() -> "", (_, value, all) -> tail(all + value), store);
+            default ->
+                grouped.windowedBy(TimeWindows.ofSizeAndGrace(ms(15), ms(5)))
+                        .emitStrategy(EmitStrategy.onWindowClose())
+                        .reduce((one, two) -> tail(one + two), store);
         };
         addWindowedResult(table);
     }
 
     private void sessions(KGroupedStream<String, String> grouped) {
-        addWindowedResult(grouped.windowedBy(SessionWindows.ofInactivityGapAndGrace(ms(8), ms(12))).aggregate(() -> "", (_, value, all) -> tail(all + value),
-                (_, one, two) -> tail(one + two), materialized()));
+        addWindowedResult(grouped.windowedBy(SessionWindows.ofInactivityGapAndGrace(ms(8), ms(12)))
+                .aggregate(
+                        () -> "",
+                        (_, value, all) -> tail(all + value),
+                        (_, one, two) -> tail(one + two),
+                        materialized()));
     }
 
     private void addWindowedResult(KTable<Windowed<String>, String> table) {
         losesStreamTime = true;
-        KTable<Windowed<String>, String> result = choose("leave", 3) == 0 ? table.suppress(Suppressed.untilTimeLimit(ms(10), BufferConfig.maxRecords(5).emitEarlyWhenFull())) : table;
-        streams.add(result.toStream((window, _) -> window.key() + "@" + window.window().start() + "-" + window.window().end()));
+        KTable<Windowed<String>, String> result = choose("leave", 3) == 0
+                ? table.suppress(Suppressed.untilTimeLimit(
+                        ms(10), BufferConfig.maxRecords(5).emitEarlyWhenFull()))
+                : table;
+        streams.add(result.toStream((window, _) -> window.key() + "@"
+                + window.window().start() + "-" + window.window().end()));
     }
 
     private void join(KStream<String, String> left, KStream<String, String> right) {
@@ -177,11 +201,12 @@ final class RandomProgram implements Supplier<Topology> {
         JoinWindows windows = JoinWindows.ofTimeDifferenceAndGrace(ms(10), ms(5));
         int kind = choose("join", 3);
         losesStreamTime |= kind > 0;
-        streams.add(switch (kind) {
-            case 0 -> left.join(right, (one, two) -> tail(one + "&" + two), windows, stores);
-            case 1 -> left.leftJoin(right, (one, two) -> tail(one + "&" + two), windows, stores);
-            default -> left.outerJoin(right, (one, two) -> tail(one + "&" + two), windows, stores);
-        });
+        streams.add(
+                switch (kind) {
+                    case 0 -> left.join(right, (one, two) -> tail(one + "&" + two), windows, stores);
+                    case 1 -> left.leftJoin(right, (one, two) -> tail(one + "&" + two), windows, stores);
+                    default -> left.outerJoin(right, (one, two) -> tail(one + "&" + two), windows, stores);
+                });
     }
 
     private void tableStep() {
@@ -192,10 +217,21 @@ final class RandomProgram implements Supplier<Topology> {
             case 2 -> tables.add(table.join(table(), (one, two) -> tail(one + "=" + two), materialized()));
             case 3 -> tables.add(table.leftJoin(table(), (one, two) -> tail(one + "<" + two), materialized()));
             case 4 -> tables.add(table.outerJoin(table(), (one, two) -> tail(one + "~" + two)));
-            case 5 -> tables.add(table.groupBy((_, value) -> new KeyValue<>("k" + value.length() % 3, value), Grouped.with(STRING, STRING))
-                    .aggregate(() -> "0", (_, value, sum) -> Integer.toString(Integer.parseInt(sum) + value.length()),
-                            (_, value, sum) -> Integer.toString(Integer.parseInt(sum) - value.length()), materialized()));
-            case 6 -> tables.add(table.join(table(), (String value) -> "k" + value.length() % 5, (one, two) -> tail(one + ">" + two), materialized()));
+            case 5 ->
+                tables.add(table.groupBy(
+                                (_, value) -> new KeyValue<>("k" + value.length() % 3, value),
+                                Grouped.with(STRING, STRING))
+                        .aggregate(
+                                () -> "0",
+                                (_, value, sum) -> Integer.toString(Integer.parseInt(sum) + value.length()),
+                                (_, value, sum) -> Integer.toString(Integer.parseInt(sum) - value.length()),
+                                materialized()));
+            case 6 ->
+                tables.add(table.join(
+                        table(),
+                        (String value) -> "k" + value.length() % 5,
+                        (one, two) -> tail(one + ">" + two),
+                        materialized()));
             case 7 -> {
                 losesStreamTime = true;
                 tables.add(table.suppress(Suppressed.untilTimeLimit(ms(10), BufferConfig.unbounded())));

@@ -37,13 +37,18 @@ class TopologyFlowTest {
     @TempDir
     private Path directory;
 
-    private FlowDriver driver(Consumer<StreamsBuilder> program, Map<String, String> config, Map<String, Integer> inputs) throws Exception {
+    private FlowDriver driver(Consumer<StreamsBuilder> program, Map<String, String> config, Map<String, Integer> inputs)
+            throws Exception {
         Settings settings = Settings.of("job", config, "localhost:1", directory);
-        return new FlowDriver(() -> {
-            StreamsBuilder builder = new StreamsBuilder();
-            program.accept(builder);
-            return builder.build(settings.properties());
-        }, settings, inputs, Long.MAX_VALUE);
+        return new FlowDriver(
+                () -> {
+                    StreamsBuilder builder = new StreamsBuilder();
+                    program.accept(builder);
+                    return builder.build(settings.properties());
+                },
+                settings,
+                inputs,
+                Long.MAX_VALUE);
     }
 
     private static byte[] bytes(String text) {
@@ -51,11 +56,15 @@ class TopologyFlowTest {
     }
 
     private static List<String> values(FlowDriver driver, String topic) {
-        return driver.read(topic).stream().map(record -> new String(Utils.toArray(record.value()), StandardCharsets.UTF_8)).toList();
+        return driver.read(topic).stream()
+                .map(record -> new String(Utils.toArray(record.value()), StandardCharsets.UTF_8))
+                .toList();
     }
 
     private static void copy(StreamsBuilder builder) {
-        builder.stream("in", NUMBERS).mapValues(number -> "n" + 12 / number).to("out", Produced.with(Serdes.String(), Serdes.String()));
+        builder.stream("in", NUMBERS)
+                .mapValues(number -> "n" + 12 / number)
+                .to("out", Produced.with(Serdes.String(), Serdes.String()));
     }
 
     private static void feed(FlowDriver driver) {
@@ -69,7 +78,9 @@ class TopologyFlowTest {
     void aDeserializationErrorNamesTheRecordAndEarlierRecordsAreCommitted() throws Exception {
         try (FlowDriver driver = driver(TopologyFlowTest::copy, Map.of(), Map.of("in", 1))) {
             feed(driver);
-            assertThatThrownBy(driver::drain).hasMessageContaining("record in-0@1 cannot be deserialized").hasMessageContaining("deserialization.exception.handler")
+            assertThatThrownBy(driver::drain)
+                    .hasMessageContaining("record in-0@1 cannot be deserialized")
+                    .hasMessageContaining("deserialization.exception.handler")
                     .hasMessageContaining("reset its consumer group's offset to 2");
             assertThat(values(driver, "out")).containsExactly("n12");
         }
@@ -77,14 +88,20 @@ class TopologyFlowTest {
 
     @Test
     void failedRecordsAreSkippedAndSentToTheDeadLetterQueueIfConfigured() throws Exception {
-        Map<String, String> lenient = Map.of(StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, LogAndContinueExceptionHandler.class.getName(),
-                StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, LogAndContinueProcessingExceptionHandler.class.getName(),
-                StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "aside");
+        Map<String, String> lenient = Map.of(
+                StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                LogAndContinueExceptionHandler.class.getName(),
+                StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
+                LogAndContinueProcessingExceptionHandler.class.getName(),
+                StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG,
+                "aside");
         try (FlowDriver driver = driver(TopologyFlowTest::copy, lenient, Map.of("in", 1))) {
             feed(driver);
             driver.drain();
             assertThat(values(driver, "out")).containsExactly("n12", "n6");
-            assertThat(driver.read("aside")).extracting(record -> Utils.toArray(record.value())).containsExactly(bytes("no number"), new byte[] {0, 0, 0, 0});
+            assertThat(driver.read("aside"))
+                    .extracting(record -> Utils.toArray(record.value()))
+                    .containsExactly(bytes("no number"), new byte[] {0, 0, 0, 0});
             assertThat(driver.dropped()).isEqualTo(2);
         }
     }
@@ -93,14 +110,22 @@ class TopologyFlowTest {
     void aFailureOfTheProgramNamesItsRecordAndProcessor() throws Exception {
         try (FlowDriver driver = driver(TopologyFlowTest::copy, Map.of(), Map.of("in", 1))) {
             driver.feed("in", bytes("a"), new byte[] {0, 0, 0, 0}, 3);
-            assertThatThrownBy(driver::drain).hasMessageContaining("record in-0@0, processor KSTREAM-MAPVALUES").hasMessageContaining("/ by zero");
+            assertThatThrownBy(driver::drain)
+                    .hasMessageContaining("record in-0@0, processor KSTREAM-MAPVALUES")
+                    .hasMessageContaining("/ by zero");
         }
     }
 
     @Test
     void countsAreExactOverSeveralPartitionsAndCrashes() throws Exception {
-        try (FlowDriver driver = driver(builder -> builder.stream("in", STRINGS).groupBy((_, value) -> value, Grouped.with("words", Serdes.String(), Serdes.String()))
-                .count(Materialized.as("counts")).toStream().to("out", Produced.with(Serdes.String(), Serdes.Long())), Map.of(), Map.of("in", 3))) {
+        try (FlowDriver driver = driver(
+                builder -> builder.stream("in", STRINGS)
+                        .groupBy((_, value) -> value, Grouped.with("words", Serdes.String(), Serdes.String()))
+                        .count(Materialized.as("counts"))
+                        .toStream()
+                        .to("out", Produced.with(Serdes.String(), Serdes.Long())),
+                Map.of(),
+                Map.of("in", 3))) {
             Map<String, Long> expected = new TreeMap<>();
             for (int i = 0; i < 300; i++) {
                 String word = "w" + i * i % 17;
@@ -115,9 +140,13 @@ class TopologyFlowTest {
             }
             driver.drain();
             Map<String, Long> counts = new HashMap<>();
-            driver.read("out").forEach(record -> counts.put(new String(Utils.toArray(record.key()), StandardCharsets.UTF_8), record.value().duplicate().getLong()));
+            driver.read("out")
+                    .forEach(record -> counts.put(
+                            new String(Utils.toArray(record.key()), StandardCharsets.UTF_8),
+                            record.value().duplicate().getLong()));
             assertThat(counts).isEqualTo(expected);
-            assertThat(driver.query("counts", "w1")).hasValue("{\"store\":\"counts\",\"key\":\"w1\",\"value\":" + expected.get("w1") + "}");
+            assertThat(driver.query("counts", "w1"))
+                    .hasValue("{\"store\":\"counts\",\"key\":\"w1\",\"value\":" + expected.get("w1") + "}");
             assertThat(driver.query("counts", "nothing")).isEmpty();
         }
     }
@@ -125,10 +154,15 @@ class TopologyFlowTest {
     @Test
     void aSourceTopicChangelogIsRestoredUpToTheCommittedOffset() throws Exception {
         Map<String, String> optimized = Map.of(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, StreamsConfig.OPTIMIZE);
-        try (FlowDriver driver = driver(builder -> {
-            var table = builder.table("table", STRINGS, Materialized.as("names"));
-            builder.stream("in", STRINGS).join(table, (value, name) -> value + name).to("out", Produced.with(Serdes.String(), Serdes.String()));
-        }, optimized, Map.of("in", 1, "table", 1))) {
+        try (FlowDriver driver = driver(
+                builder -> {
+                    var table = builder.table("table", STRINGS, Materialized.as("names"));
+                    builder.stream("in", STRINGS)
+                            .join(table, (value, name) -> value + name)
+                            .to("out", Produced.with(Serdes.String(), Serdes.String()));
+                },
+                optimized,
+                Map.of("in", 1, "table", 1))) {
             driver.feed("table", bytes("a"), bytes("1"), 1);
             driver.drain();
             driver.feed("in", bytes("a"), bytes("x"), 2);
@@ -141,9 +175,13 @@ class TopologyFlowTest {
     }
 
     private static void countOrders(StreamsBuilder builder) {
-        builder.stream(Pattern.compile("orders-\\w+"), STRINGS).groupBy((_, product) -> product, Grouped.with("products", Serdes.String(), Serdes.String()))
-                .count(Materialized.as("counts")).toStream().to("out", Produced.with(Serdes.String(), Serdes.Long()));
-        builder.stream(Pattern.compile("visits-\\w+"), STRINGS).to("pages", Produced.with(Serdes.String(), Serdes.String()));
+        builder.stream(Pattern.compile("orders-\\w+"), STRINGS)
+                .groupBy((_, product) -> product, Grouped.with("products", Serdes.String(), Serdes.String()))
+                .count(Materialized.as("counts"))
+                .toStream()
+                .to("out", Produced.with(Serdes.String(), Serdes.Long()));
+        builder.stream(Pattern.compile("visits-\\w+"), STRINGS)
+                .to("pages", Produced.with(Serdes.String(), Serdes.String()));
     }
 
     @Test
@@ -183,20 +221,28 @@ class TopologyFlowTest {
             }
             driver.drain();
             Map<String, Long> counts = new HashMap<>();
-            driver.read("out").forEach(record -> counts.put(new String(Utils.toArray(record.key()), StandardCharsets.UTF_8), record.value().duplicate().getLong()));
+            driver.read("out")
+                    .forEach(record -> counts.put(
+                            new String(Utils.toArray(record.key()), StandardCharsets.UTF_8),
+                            record.value().duplicate().getLong()));
             assertThat(counts).isEqualTo(expected);
         }
     }
 
     @Test
     void punctuatorsRunByStreamTimeAndWallClockAndStreamTimeSurvivesACrash() throws Exception {
-        try (FlowDriver driver = driver(builder -> builder.stream("in", STRINGS).process(PunctuatingProcessor::new).to("out", Produced.with(Serdes.String(), Serdes.String())), Map.of(),
+        try (FlowDriver driver = driver(
+                builder -> builder.stream("in", STRINGS)
+                        .process(PunctuatingProcessor::new)
+                        .to("out", Produced.with(Serdes.String(), Serdes.String())),
+                Map.of(),
                 Map.of("in", 1))) {
             driver.feed("in", bytes("a"), bytes("x"), 100);
             driver.drain();
             driver.feed("in", bytes("a"), bytes("y"), 120);
             driver.drain();
-            assertThat(values(driver, "out")).containsExactly("x of 100", "100 by records", "y of 120", "120 by records");
+            assertThat(values(driver, "out"))
+                    .containsExactly("x of 100", "100 by records", "y of 120", "120 by records");
             driver.crash();
             driver.feed("in", bytes("a"), bytes("late"), 50);
             driver.drain();
@@ -211,13 +257,21 @@ class TopologyFlowTest {
         @Override
         public void init(ProcessorContext<String, String> context) {
             super.init(context);
-            context.schedule(Duration.ofMillis(10), PunctuationType.STREAM_TIME, time -> context.forward(new Record<>("", time + " by records", time)));
-            context.schedule(Duration.ofSeconds(10), PunctuationType.WALL_CLOCK_TIME, _ -> context.forward(new Record<>("", "by the clock", 0)));
+            context.schedule(
+                    Duration.ofMillis(10),
+                    PunctuationType.STREAM_TIME,
+                    time -> context.forward(new Record<>("", time + " by records", time)));
+            context.schedule(
+                    Duration.ofSeconds(10),
+                    PunctuationType.WALL_CLOCK_TIME,
+                    _ -> context.forward(new Record<>("", "by the clock", 0)));
         }
 
         @Override
         public void process(Record<String, String> record) {
-            context().forward(record.withValue(record.value() + " of " + context().currentStreamTimeMs()));
+            context()
+                    .forward(
+                            record.withValue(record.value() + " of " + context().currentStreamTimeMs()));
         }
     }
 }

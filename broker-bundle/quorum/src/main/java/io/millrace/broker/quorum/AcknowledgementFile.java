@@ -27,6 +27,7 @@ final class AcknowledgementFile {
     private volatile Map<Uuid, Long> latest = Map.of();
     /** Guarded by the monitor. */
     private Map<Uuid, Long> written = Map.of();
+
     private boolean closed;
 
     AcknowledgementFile(Path directory) {
@@ -59,7 +60,9 @@ final class AcknowledgementFile {
         }
         try {
             Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-            Files.write(temporary, Frame.of(Encoding.bytes(out -> Encoding.write(out, next))).array());
+            Files.write(
+                    temporary,
+                    Frame.of(Encoding.bytes(out -> Encoding.write(out, next))).array());
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             written = next;
         } catch (IOException e) {

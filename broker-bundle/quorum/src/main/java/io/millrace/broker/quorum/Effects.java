@@ -12,8 +12,7 @@ import java.util.List;
  */
 record Effects(ElectionState electionState, Snapshot snapshot, EntryBatch entries, List<Envelope> messages) {
 
-    record Envelope(Member to, Message message) {
-    }
+    record Envelope(Member to, Message message) {}
 
     boolean needsWrite() {
         return electionState != null || snapshot != null || entries != null;

@@ -28,8 +28,7 @@ final class Encoding {
         void write(DataOutputStream out) throws IOException;
     }
 
-    private Encoding() {
-    }
+    private Encoding() {}
 
     static byte[] bytes(Content content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -49,7 +48,8 @@ final class Encoding {
     static byte[] bytes(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
-            throw new IllegalArgumentException("invalid length " + length + ", with " + in.remaining() + " bytes remaining");
+            throw new IllegalArgumentException(
+                    "invalid length " + length + ", with " + in.remaining() + " bytes remaining");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);
@@ -126,7 +126,8 @@ final class Encoding {
 
     static <T> T byOrdinal(T[] values, int ordinal) {
         if (ordinal < 0 || ordinal >= values.length) {
-            throw new IllegalArgumentException("unknown " + values.getClass().componentType().getSimpleName() + " " + ordinal);
+            throw new IllegalArgumentException(
+                    "unknown " + values.getClass().componentType().getSimpleName() + " " + ordinal);
         }
         return values[ordinal];
     }

@@ -8,11 +8,14 @@ final class Frame {
 
     static final int HEADER_SIZE = 2 * Integer.BYTES;
 
-    private Frame() {
-    }
+    private Frame() {}
 
     static ByteBuffer of(byte[] content) {
-        return ByteBuffer.allocate(Math.addExact(HEADER_SIZE, content.length)).putInt(content.length).putInt(crc(content)).put(content).flip();
+        return ByteBuffer.allocate(Math.addExact(HEADER_SIZE, content.length))
+                .putInt(content.length)
+                .putInt(crc(content))
+                .put(content)
+                .flip();
     }
 
     /** Returns the content of the next frame, or null if the frame is incomplete or corrupt. */

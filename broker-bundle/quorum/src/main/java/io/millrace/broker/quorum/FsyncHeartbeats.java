@@ -37,17 +37,32 @@ final class FsyncHeartbeats {
     static Message stamp(Message heartbeat, long now) {
         long round = Rounds.forHeartbeat(now);
         return switch (heartbeat) {
-            case Message.AppendEntriesRequest request -> new Message.AppendEntriesRequest(request.term(), round, request.batch(), request.leaderCommit(), request.ackState());
-            case Message.InstallSnapshotRequest request -> new Message.InstallSnapshotRequest(request.term(), round, request.lastIncludedIndex(), request.lastIncludedTerm(), request.members(), request.size(), request.offset(), request.bytes());
+            case Message.AppendEntriesRequest request ->
+                new Message.AppendEntriesRequest(
+                        request.term(), round, request.batch(), request.leaderCommit(), request.ackState());
+            case Message.InstallSnapshotRequest request ->
+                new Message.InstallSnapshotRequest(
+                        request.term(),
+                        round,
+                        request.lastIncludedIndex(),
+                        request.lastIncludedTerm(),
+                        request.members(),
+                        request.size(),
+                        request.offset(),
+                        request.bytes());
             default -> heartbeat;
         };
     }
 
     /** Responds to a request that the member will process after the write. The response acknowledges no entries. */
     Optional<Message> respond(Member from, Message message, long now) {
-        if ((message instanceof Message.AppendEntriesRequest || message instanceof Message.InstallSnapshotRequest) && message.term() == term && from.id().equals(leader)) {
+        if ((message instanceof Message.AppendEntriesRequest || message instanceof Message.InstallSnapshotRequest)
+                && message.term() == term
+                && from.id().equals(leader)) {
             lastResponseAt = now;
-            long round = message instanceof Message.AppendEntriesRequest append ? append.round() : ((Message.InstallSnapshotRequest) message).round();
+            long round = message instanceof Message.AppendEntriesRequest append
+                    ? append.round()
+                    : ((Message.InstallSnapshotRequest) message).round();
             return Optional.of(new Message.AppendEntriesResponse(term, round, true, 0, 0, 0));
         }
         return Optional.empty();

@@ -50,8 +50,10 @@ final class LastContact {
 
     /** Returns whether this member is the leader and no other leader can have been elected. */
     boolean hasLease(View view, long now) {
-        return view.isLeader() && view.term() != transferTerm && new Members(view.members())
-                .isMajority(voter -> voter.id().equals(self) || hasValidPromise(voter, view.term(), now));
+        return view.isLeader()
+                && view.term() != transferTerm
+                && new Members(view.members())
+                        .isMajority(voter -> voter.id().equals(self) || hasValidPromise(voter, view.term(), now));
     }
 
     private boolean hasValidPromise(Member voter, long term, long now) {

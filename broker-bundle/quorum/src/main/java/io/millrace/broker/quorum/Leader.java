@@ -24,6 +24,7 @@ final class Leader implements Role {
     private final Map<Uuid, ReplicaProgress> followers = new LinkedHashMap<>();
     /** Removed members that have not learned of their removal yet. */
     private final Map<Uuid, Member> leaving = new LinkedHashMap<>();
+
     private long commitIndex;
     private long persistedIndex;
     private long nextHeartbeat;
@@ -80,7 +81,9 @@ final class Leader implements Role {
     }
 
     private long persistedIndex(Member voter) {
-        return voter.id().equals(self) ? persistedIndex : followers.get(voter.id()).matchIndex();
+        return voter.id().equals(self)
+                ? persistedIndex
+                : followers.get(voter.id()).matchIndex();
     }
 
     /**
@@ -88,16 +91,24 @@ final class Leader implements Role {
      * the election timeout or a leadership transfer has timed out after TimeoutNow.
      */
     boolean hasLostQuorum(long now) {
-        return isTimeoutNowSent && now >= transferDeadline || !log.members().isMajority(voter -> isResponsive(voter, now));
+        return isTimeoutNowSent && now >= transferDeadline
+                || !log.members().isMajority(voter -> isResponsive(voter, now));
     }
 
     private boolean isResponsive(Member member, long now) {
-        return member.id().equals(self) || follower(member.id()).filter(follower -> follower.isResponsive(now)).isPresent();
+        return member.id().equals(self)
+                || follower(member.id())
+                        .filter(follower -> follower.isResponsive(now))
+                        .isPresent();
     }
 
     /** Returns the lowest match index among the members that respond. */
     long minMatchIndex(long now) {
-        return followers.values().stream().filter(follower -> follower.isResponsive(now)).mapToLong(ReplicaProgress::matchIndex).min().orElse(log.lastIndex());
+        return followers.values().stream()
+                .filter(follower -> follower.isResponsive(now))
+                .mapToLong(ReplicaProgress::matchIndex)
+                .min()
+                .orElse(log.lastIndex());
     }
 
     /** Records that the leader's own log is on stable storage up to that index. */
@@ -136,11 +147,16 @@ final class Leader implements Role {
             }
             case Message.AddMember addition -> {
                 Member requested = addition.member();
-                boolean isCaughtUp = follower(requested.id()).filter(follower -> follower.isCaughtUp(now)).isPresent();
+                boolean isCaughtUp = follower(requested.id())
+                        .filter(follower -> follower.isCaughtUp(now))
+                        .isPresent();
                 yield changeMembership(log.members().adding(requested, isCaughtUp), now);
             }
-            case Message.RemoveMember(int node) -> removeOrDemote(node, log.members().containsNode(node) ? log.members().without(node) : Optional.empty(), now);
-            case Message.DemoteVoter(int node) -> removeOrDemote(node, log.members().demoting(node), now);
+            case Message.RemoveMember(int node) ->
+                removeOrDemote(
+                        node, log.members().containsNode(node) ? log.members().without(node) : Optional.empty(), now);
+            case Message.DemoteVoter(int node) ->
+                removeOrDemote(node, log.members().demoting(node), now);
         };
     }
 
@@ -158,7 +174,9 @@ final class Leader implements Role {
      * member may never return, and nothing could be committed until it does.
      */
     private boolean changeMembership(Optional<Members> next, long now) {
-        if (next.isEmpty() || !next.get().isVoter(self) || !rules.mayChangeMembers(commitIndex, log.membersIndex(), termStartIndex)
+        if (next.isEmpty()
+                || !next.get().isVoter(self)
+                || !rules.mayChangeMembers(commitIndex, log.membersIndex(), termStartIndex)
                 || !next.get().isMajority(voter -> isResponsive(voter, now))) {
             return false;
         }
@@ -184,8 +202,11 @@ final class Leader implements Role {
     /** Starts a leadership transfer to the most up-to-date voter. Returns false if no other voter responds. */
     boolean transferLeadership(long now) {
         if (transferTarget == null) {
-            transferTarget = log.members().voters().stream().filter(voter -> !voter.id().equals(self) && isResponsive(voter, now))
-                    .max(Comparator.comparingLong(voter -> followers.get(voter.id()).matchIndex())).orElse(null);
+            transferTarget = log.members().voters().stream()
+                    .filter(voter -> !voter.id().equals(self) && isResponsive(voter, now))
+                    .max(Comparator.comparingLong(
+                            voter -> followers.get(voter.id()).matchIndex()))
+                    .orElse(null);
             transferDeadline = now + settings.maxElectionTimeout();
         }
         return transferTarget != null;
@@ -199,7 +220,8 @@ final class Leader implements Role {
         }
         for (Member member : log.members().all()) {
             if (!member.id().equals(self)) {
-                boolean losesVote = !member.isVoter() && log.membersAt(commitIndex).isVoter(member.id());
+                boolean losesVote =
+                        !member.isVoter() && log.membersAt(commitIndex).isVoter(member.id());
                 replicateTo(member, losesVote ? commitIndex : log.lastIndex(), isHeartbeatDue, now, send);
             }
         }
@@ -209,7 +231,9 @@ final class Leader implements Role {
         leaving.values().removeIf(member -> canStopTracking(member, now) && followers.remove(member.id()) != null);
         if (transferTarget != null && now >= transferDeadline && !isTimeoutNowSent) {
             transferTarget = null;
-        } else if (transferTarget != null && isHeartbeatDue && followers.get(transferTarget.id()).matchIndex() == log.lastIndex()) {
+        } else if (transferTarget != null
+                && isHeartbeatDue
+                && followers.get(transferTarget.id()).matchIndex() == log.lastIndex()) {
             isTimeoutNowSent = true;
             send.accept(transferTarget, new Message.TimeoutNow(term));
         }
@@ -219,12 +243,17 @@ final class Leader implements Role {
      * Returns heartbeats for all other members. They carry nothing new, so they can be sent at any time in this term.
      */
     List<Envelope> heartbeats() {
-        return log.members().all().stream().filter(member -> !member.id().equals(self))
-                .map(member -> new Envelope(member, followers.get(member.id()).heartbeat(log, term, commitIndex))).toList();
+        return log.members().all().stream()
+                .filter(member -> !member.id().equals(self))
+                .map(member -> new Envelope(member, followers.get(member.id()).heartbeat(log, term, commitIndex)))
+                .toList();
     }
 
-    private void replicateTo(Member member, long index, boolean isHeartbeatDue, long now, BiConsumer<Member, Message> send) {
-        Message next = followers.get(member.id()).nextRequest(log, term, commitIndex, acknowledged(), index, isHeartbeatDue, now);
+    private void replicateTo(
+            Member member, long index, boolean isHeartbeatDue, long now, BiConsumer<Member, Message> send) {
+        Message next = followers
+                .get(member.id())
+                .nextRequest(log, term, commitIndex, acknowledged(), index, isHeartbeatDue, now);
         if (next != null) {
             send.accept(member, next);
         }

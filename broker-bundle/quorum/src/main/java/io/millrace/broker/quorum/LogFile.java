@@ -33,8 +33,7 @@ final class LogFile implements AutoCloseable {
      * @param end the byte position after the last intact record
      * @param isIntact whether the file ends at that position
      */
-    record Content(EntryBatch entries, long marker, int end, boolean isIntact) {
-    }
+    record Content(EntryBatch entries, long marker, int end, boolean isIntact) {}
 
     private final Path file;
     private final FileChannel channel;
@@ -57,7 +56,8 @@ final class LogFile implements AutoCloseable {
     /** Atomically replaces the file's content with these entries. A crash leaves the old file or the new one. */
     static LogFile replace(Path file, EntryBatch batch, long marker, FileOpener opener) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".tmp");
-        FileChannel channel = opener.open(next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        FileChannel channel = opener.open(
+                next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         LogFile written = new LogFile(file, channel, marker);
         try {
             int from = 0;
@@ -82,7 +82,10 @@ final class LogFile implements AutoCloseable {
     }
 
     private static EntryBatch slice(EntryBatch batch, int from, int to) {
-        return new EntryBatch(batch.prevLogIndex() + from, from == 0 ? batch.prevLogTerm() : batch.entries().get(from - 1).term(), batch.entries().subList(from, to));
+        return new EntryBatch(
+                batch.prevLogIndex() + from,
+                from == 0 ? batch.prevLogTerm() : batch.entries().get(from - 1).term(),
+                batch.entries().subList(from, to));
     }
 
     private void write(EntryBatch batch) throws IOException {
@@ -149,14 +152,16 @@ final class LogFile implements AutoCloseable {
             entries.addAll(next.entries());
             end = content.position();
         }
-        return new Content(new EntryBatch(base.prevLogIndex(), base.prevLogTerm(), entries), marker, end, end == content.limit());
+        return new Content(
+                new EntryBatch(base.prevLogIndex(), base.prevLogTerm(), entries), marker, end, end == content.limit());
     }
 
     private static EntryBatch decodeBatch(Path file, byte[] frame, int start) throws IOException {
         try {
             return Encoding.readBatch(ByteBuffer.wrap(frame).position(Long.BYTES));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException(file + ": the record at byte " + start + " has a format that this release cannot read", e);
+            throw new IOException(
+                    file + ": the record at byte " + start + " has a format that this release cannot read", e);
         }
     }
 
@@ -175,8 +180,12 @@ final class LogFile implements AutoCloseable {
         if (remaining >= Frame.HEADER_SIZE && content.getInt(start) == remaining - Frame.HEADER_SIZE) {
             Path copy = file.resolveSibling(file.getFileName() + ".damaged");
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; truncating it. Check the disk unless there was a power failure."
-                    + " The original file is saved as {}", file, start, copy);
+            LOG.error(
+                    "{}: the last record, at byte {}, is complete but has a wrong CRC; truncating it. Check the disk"
+                            + " unless there was a power failure. The original file is saved as {}",
+                    file,
+                    start,
+                    copy);
         } else {
             LOG.warn("{}: torn record at byte {}; truncating it", file, start);
         }
@@ -187,7 +196,8 @@ final class LogFile implements AutoCloseable {
     }
 
     private static IOException damaged(Path file, int start) {
-        return new IOException(file + ": the record at byte " + start + " is damaged, and it is not the last record; " + Store.REPAIR_HINT);
+        return new IOException(file + ": the record at byte " + start + " is damaged, and it is not the last record; "
+                + Store.REPAIR_HINT);
     }
 
     @Override

@@ -7,5 +7,4 @@ package io.millrace.broker.quorum;
  * @param lastContact when it last responded, in epoch milliseconds; -1 if never
  * @param lastCaughtUp when it last had the leader's whole log, in epoch milliseconds; -1 if never
  */
-public record MemberStatus(Member member, long lastIndex, long lastContact, long lastCaughtUp) {
-}
+public record MemberStatus(Member member, long lastIndex, long lastContact, long lastCaughtUp) {}

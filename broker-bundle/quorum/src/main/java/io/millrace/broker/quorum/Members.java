@@ -55,16 +55,26 @@ record Members(List<Member> all) {
     Optional<Members> adding(Member requested, boolean isCaughtUp) {
         Optional<Member> existing = find(requested.id());
         if (existing.isEmpty()) {
-            return without(requested.node()).map(others -> new Members(Stream.concat(others.all.stream(), Stream.of(requested.withVoter(false))).toList()));
+            return without(requested.node())
+                    .map(others -> new Members(Stream.concat(others.all.stream(), Stream.of(requested.withVoter(false)))
+                            .toList()));
         }
-        Member next = existing.get().withAddress(requested.address()).withVoter(existing.get().isVoter() || requested.isVoter() && isCaughtUp);
-        return next.equals(existing.get()) ? Optional.empty()
-                : Optional.of(new Members(all.stream().map(member -> member.id().equals(next.id()) ? next : member).toList()));
+        Member next = existing.get()
+                .withAddress(requested.address())
+                .withVoter(existing.get().isVoter() || requested.isVoter() && isCaughtUp);
+        return next.equals(existing.get())
+                ? Optional.empty()
+                : Optional.of(new Members(all.stream()
+                        .map(member -> member.id().equals(next.id()) ? next : member)
+                        .toList()));
     }
 
     /** Returns whether the member is present at that address, and is a voter if that is requested. */
     boolean satisfies(Member requested) {
-        return find(requested.id()).filter(existing -> existing.address().equals(requested.address()) && (existing.isVoter() || !requested.isVoter())).isPresent();
+        return find(requested.id())
+                .filter(existing ->
+                        existing.address().equals(requested.address()) && (existing.isVoter() || !requested.isVoter()))
+                .isPresent();
     }
 
     boolean containsNode(int node) {
@@ -73,7 +83,8 @@ record Members(List<Member> all) {
 
     /** Returns the configuration without that node, or empty if no voter would be left. */
     Optional<Members> without(int node) {
-        Members others = new Members(all.stream().filter(member -> member.node() != node).toList());
+        Members others =
+                new Members(all.stream().filter(member -> member.node() != node).toList());
         return others.voters().isEmpty() ? Optional.empty() : Optional.of(others);
     }
 
@@ -83,7 +94,9 @@ record Members(List<Member> all) {
 
     /** Returns the configuration with that node as a learner, or empty if it is not a voter or is the only one. */
     Optional<Members> demoting(int node) {
-        Members next = new Members(all.stream().map(member -> member.withVoter(member.isVoter() && member.node() != node)).toList());
+        Members next = new Members(all.stream()
+                .map(member -> member.withVoter(member.isVoter() && member.node() != node))
+                .toList());
         return next.equals(this) || next.voters().isEmpty() ? Optional.empty() : Optional.of(next);
     }
 

@@ -14,8 +14,8 @@ final class MembershipChanges {
 
     private static final long RETRY_INTERVAL_MS = 100;
 
-    private record PendingChange(Message.LeaderRequest message, Predicate<Members> isDone, CompletableFuture<Void> result) {
-    }
+    private record PendingChange(
+            Message.LeaderRequest message, Predicate<Members> isDone, CompletableFuture<Void> result) {}
 
     private final List<PendingChange> pending = new ArrayList<>();
     private long retryAt;
@@ -53,7 +53,9 @@ final class MembershipChanges {
      */
     void completeCommitted(Members committed) {
         if (!committed.all().isEmpty()) {
-            pending.stream().filter(change -> change.isDone.test(committed)).forEach(change -> change.result.complete(null));
+            pending.stream()
+                    .filter(change -> change.isDone.test(committed))
+                    .forEach(change -> change.result.complete(null));
         }
         pending.removeIf(change -> change.result.isDone());
     }

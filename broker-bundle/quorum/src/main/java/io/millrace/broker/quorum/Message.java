@@ -34,8 +34,14 @@ sealed interface Message {
      *
      * @param receiverAckedIndex the highest committed index that the candidate knows the receiver has acknowledged
      */
-    record VoteRequest(long term, Election election, long lastLogIndex, long lastLogTerm, CandidateLog candidateLog, long receiverAckedIndex) implements Message {
-    }
+    record VoteRequest(
+            long term,
+            Election election,
+            long lastLogIndex,
+            long lastLogTerm,
+            CandidateLog candidateLog,
+            long receiverAckedIndex)
+            implements Message {}
 
     /**
      * The response to a {@link VoteRequest}.
@@ -43,12 +49,10 @@ sealed interface Message {
      * @param term the requested term for a granted pre-vote; otherwise the voter's own term
      * @param isIncomplete whether the voter may have lost entries; its vote then counts only in a unanimous election
      */
-    record VoteResponse(long term, Election election, boolean isGranted, boolean isIncomplete) implements Message {
-    }
+    record VoteResponse(long term, Election election, boolean isGranted, boolean isIncomplete) implements Message {}
 
     /** The entries after the end of a candidate's log, sent by a member that rejects it for lacking them. */
-    record MissingEntries(long term, EntryBatch batch) implements Message {
-    }
+    record MissingEntries(long term, EntryBatch batch) implements Message {}
 
     /**
      * The acknowledgements that the leader has recorded. A follower uses them to detect and repair lost entries.
@@ -58,8 +62,7 @@ sealed interface Message {
      * @param repairEndIndex the leader's last index at that time, which covers all that the follower can have lost
      * @param voters the highest committed index that each voter has acknowledged
      */
-    record AckState(long matchIndex, long repairId, long repairEndIndex, Map<Uuid, Long> voters) {
-    }
+    record AckState(long matchIndex, long repairId, long repairEndIndex, Map<Uuid, Long> voters) {}
 
     /** A follower's response to its leader. */
     sealed interface FollowerResponse extends Message {
@@ -75,8 +78,8 @@ sealed interface Message {
      * @param leaderCommit the leader's commit index
      * @param ackState null if the leader runs an earlier release
      */
-    record AppendEntriesRequest(long term, long round, EntryBatch batch, long leaderCommit, AckState ackState) implements Message {
-    }
+    record AppendEntriesRequest(long term, long round, EntryBatch batch, long leaderCommit, AckState ackState)
+            implements Message {}
 
     /**
      * The response to AppendEntries, and to the last chunk of InstallSnapshot.
@@ -86,8 +89,8 @@ sealed interface Message {
      * @param indexTerm the term of that entry in the follower's log
      * @param repairId a random number while the follower's log is incomplete, otherwise 0
      */
-    record AppendEntriesResponse(long term, long round, boolean success, long index, long indexTerm, long repairId) implements FollowerResponse {
-    }
+    record AppendEntriesResponse(long term, long round, boolean success, long index, long indexTerm, long repairId)
+            implements FollowerResponse {}
 
     /**
      * Raft's InstallSnapshot: one chunk of the leader's snapshot, for a follower that needs compacted entries.
@@ -95,16 +98,22 @@ sealed interface Message {
      * @param size the size of the whole snapshot
      * @param offset the position of this chunk in the snapshot
      */
-    record InstallSnapshotRequest(long term, long round, long lastIncludedIndex, long lastIncludedTerm, Members members, int size, int offset, byte[] bytes) implements Message {
-    }
+    record InstallSnapshotRequest(
+            long term,
+            long round,
+            long lastIncludedIndex,
+            long lastIncludedTerm,
+            Members members,
+            int size,
+            int offset,
+            byte[] bytes)
+            implements Message {}
 
     /** @param bytesReceived the length of the snapshot prefix that the follower has */
-    record InstallSnapshotResponse(long term, long round, long index, int bytesReceived) implements FollowerResponse {
-    }
+    record InstallSnapshotResponse(long term, long round, long index, int bytesReceived) implements FollowerResponse {}
 
     /** Completes a leadership transfer: the receiver starts an election at once, without a pre-vote. */
-    record TimeoutNow(long term) implements Message {
-    }
+    record TimeoutNow(long term) implements Message {}
 
     /** A request to the leader, which appends it or drops it. The sender retries until it takes effect. */
     sealed interface LeaderRequest extends Message {
@@ -115,16 +124,12 @@ sealed interface Message {
     }
 
     /** @param entry the command, prefixed with its {@link ProposalId} */
-    record Propose(byte[] entry) implements LeaderRequest {
-    }
+    record Propose(byte[] entry) implements LeaderRequest {}
 
-    record AddMember(Member member) implements LeaderRequest {
-    }
+    record AddMember(Member member) implements LeaderRequest {}
 
-    record RemoveMember(int node) implements LeaderRequest {
-    }
+    record RemoveMember(int node) implements LeaderRequest {}
 
     /** Turns the node's member into a learner. */
-    record DemoteVoter(int node) implements LeaderRequest {
-    }
+    record DemoteVoter(int node) implements LeaderRequest {}
 }

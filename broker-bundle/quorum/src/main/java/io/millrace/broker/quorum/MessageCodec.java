@@ -1,8 +1,8 @@
 package io.millrace.broker.quorum;
 
+import io.millrace.broker.quorum.Message.AckState;
 import io.millrace.broker.quorum.Message.CandidateLog;
 import io.millrace.broker.quorum.Message.Election;
-import io.millrace.broker.quorum.Message.AckState;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -18,19 +18,18 @@ final class MessageCodec {
     private static final byte VERSION = 1;
 
     /** @param to the recipient's member id, so that a node with a new disk never responds for its former member */
-    record Packet(Uuid to, Member from, Message message) {
-    }
+    record Packet(Uuid to, Member from, Message message) {}
 
-    private MessageCodec() {
-    }
+    private MessageCodec() {}
 
     static byte[] encode(Packet packet) {
         return Frame.of(Encoding.bytes(out -> {
-            out.writeByte(VERSION);
-            Encoding.write(out, packet.to);
-            Encoding.write(out, packet.from);
-            write(out, packet.message);
-        })).array();
+                    out.writeByte(VERSION);
+                    Encoding.write(out, packet.to);
+                    Encoding.write(out, packet.from);
+                    write(out, packet.message);
+                }))
+                .array();
     }
 
     /** @throws IllegalArgumentException if the bytes are malformed, or come from an incompatible release */
@@ -43,7 +42,8 @@ final class MessageCodec {
         try {
             byte version = in.get();
             if (version != VERSION) {
-                throw new IllegalArgumentException("unsupported message version " + version + "; this release supports " + VERSION);
+                throw new IllegalArgumentException(
+                        "unsupported message version " + version + "; this release supports " + VERSION);
             }
             return new Packet(Encoding.readId(in), Encoding.readMember(in), readMessage(in));
         } catch (BufferUnderflowException e) {
@@ -52,35 +52,47 @@ final class MessageCodec {
     }
 
     private static void write(DataOutputStream out, Message message) throws IOException {
-        out.writeByte(switch (message) {
-            case Message.VoteRequest _ -> 1;
-            case Message.VoteResponse _ -> 2;
-            case Message.AppendEntriesRequest _ -> 3;
-            case Message.AppendEntriesResponse _ -> 4;
-            case Message.InstallSnapshotRequest _ -> 5;
-            case Message.InstallSnapshotResponse _ -> 6;
-            case Message.TimeoutNow _ -> 7;
-            case Message.Propose _ -> 8;
-            case Message.AddMember _ -> 9;
-            case Message.RemoveMember _ -> 10;
-            case Message.MissingEntries _ -> 11;
-            case Message.DemoteVoter _ -> 12;
-        });
+        out.writeByte(
+                switch (message) {
+                    case Message.VoteRequest _ -> 1;
+                    case Message.VoteResponse _ -> 2;
+                    case Message.AppendEntriesRequest _ -> 3;
+                    case Message.AppendEntriesResponse _ -> 4;
+                    case Message.InstallSnapshotRequest _ -> 5;
+                    case Message.InstallSnapshotResponse _ -> 6;
+                    case Message.TimeoutNow _ -> 7;
+                    case Message.Propose _ -> 8;
+                    case Message.AddMember _ -> 9;
+                    case Message.RemoveMember _ -> 10;
+                    case Message.MissingEntries _ -> 11;
+                    case Message.DemoteVoter _ -> 12;
+                });
         out.writeLong(message.term());
         switch (message) {
-            case Message.VoteRequest(_, Election election, long lastLogIndex, long lastLogTerm, CandidateLog candidateLog, long receiverAckedIndex) -> {
+            case Message.VoteRequest(
+                    long _,
+                    Election election,
+                    long lastLogIndex,
+                    long lastLogTerm,
+                    CandidateLog candidateLog,
+                    long receiverAckedIndex) -> {
                 out.writeByte(election.ordinal());
                 out.writeLong(lastLogIndex);
                 out.writeLong(lastLogTerm);
                 out.writeByte(candidateLog.ordinal());
                 out.writeLong(receiverAckedIndex);
             }
-            case Message.VoteResponse(_, Election election, boolean isGranted, boolean isIncomplete) -> {
+            case Message.VoteResponse(long _, Election election, boolean isGranted, boolean isIncomplete) -> {
                 out.writeByte(election.ordinal());
                 out.writeBoolean(isGranted);
                 out.writeBoolean(isIncomplete);
             }
-            case Message.AppendEntriesRequest(_, long round, EntryBatch batch, long leaderCommit, AckState ackState) -> {
+            case Message.AppendEntriesRequest(
+                    long _,
+                    long round,
+                    EntryBatch batch,
+                    long leaderCommit,
+                    AckState ackState) -> {
                 out.writeLong(round);
                 Encoding.write(out, batch);
                 out.writeLong(leaderCommit);
@@ -91,14 +103,28 @@ final class MessageCodec {
                     Encoding.write(out, ackState.voters());
                 }
             }
-            case Message.AppendEntriesResponse(_, long round, boolean success, long index, long indexTerm, long repairId) -> {
+            case Message.AppendEntriesResponse(
+                    long _,
+                    long round,
+                    boolean success,
+                    long index,
+                    long indexTerm,
+                    long repairId) -> {
                 out.writeLong(round);
                 out.writeBoolean(success);
                 out.writeLong(index);
                 out.writeLong(indexTerm);
                 out.writeLong(repairId);
             }
-            case Message.InstallSnapshotRequest(_, long round, long index, long indexTerm, Members members, int size, int offset, byte[] bytes) -> {
+            case Message.InstallSnapshotRequest(
+                    long _,
+                    long round,
+                    long index,
+                    long indexTerm,
+                    Members members,
+                    int size,
+                    int offset,
+                    byte[] bytes) -> {
                 out.writeLong(round);
                 out.writeLong(index);
                 out.writeLong(indexTerm);
@@ -107,16 +133,16 @@ final class MessageCodec {
                 out.writeInt(offset);
                 Encoding.write(out, bytes);
             }
-            case Message.InstallSnapshotResponse(_, long round, long index, int bytesReceived) -> {
+            case Message.InstallSnapshotResponse(long _, long round, long index, int bytesReceived) -> {
                 out.writeLong(round);
                 out.writeLong(index);
                 out.writeInt(bytesReceived);
             }
-            case Message.TimeoutNow _ -> { }
+            case Message.TimeoutNow _ -> {}
             case Message.Propose(byte[] entry) -> Encoding.write(out, entry);
             case Message.AddMember(Member member) -> Encoding.write(out, member);
             case Message.RemoveMember(int node) -> out.writeInt(node);
-            case Message.MissingEntries(_, EntryBatch batch) -> Encoding.write(out, batch);
+            case Message.MissingEntries(long _, EntryBatch batch) -> Encoding.write(out, batch);
             case Message.DemoteVoter(int node) -> out.writeInt(node);
         }
     }
@@ -125,13 +151,45 @@ final class MessageCodec {
         byte type = in.get();
         long term = in.getLong();
         return switch (type) {
-            case 1 -> new Message.VoteRequest(term, readElection(in), in.getLong(), in.getLong(),
-                    in.hasRemaining() ? Encoding.byOrdinal(CandidateLog.values(), in.get()) : CandidateLog.EARLIER_RELEASE, in.hasRemaining() ? in.getLong() : 0);
-            case 2 -> new Message.VoteResponse(term, readElection(in), in.get() != 0, in.hasRemaining() && in.get() != 0);
-            case 3 -> new Message.AppendEntriesRequest(term, in.getLong(), Encoding.readBatch(in), in.getLong(),
-                    in.hasRemaining() ? new AckState(in.getLong(), in.getLong(), in.getLong(), Encoding.readIndexes(in)) : null);
-            case 4 -> new Message.AppendEntriesResponse(term, in.getLong(), in.get() != 0, in.getLong(), in.getLong(), in.hasRemaining() ? in.getLong() : 0);
-            case 5 -> new Message.InstallSnapshotRequest(term, in.getLong(), in.getLong(), in.getLong(), Members.read(in), in.getInt(), in.getInt(), Encoding.bytes(in));
+            case 1 ->
+                new Message.VoteRequest(
+                        term,
+                        readElection(in),
+                        in.getLong(),
+                        in.getLong(),
+                        in.hasRemaining()
+                                ? Encoding.byOrdinal(CandidateLog.values(), in.get())
+                                : CandidateLog.EARLIER_RELEASE,
+                        in.hasRemaining() ? in.getLong() : 0);
+            case 2 ->
+                new Message.VoteResponse(term, readElection(in), in.get() != 0, in.hasRemaining() && in.get() != 0);
+            case 3 ->
+                new Message.AppendEntriesRequest(
+                        term,
+                        in.getLong(),
+                        Encoding.readBatch(in),
+                        in.getLong(),
+                        in.hasRemaining()
+                                ? new AckState(in.getLong(), in.getLong(), in.getLong(), Encoding.readIndexes(in))
+                                : null);
+            case 4 ->
+                new Message.AppendEntriesResponse(
+                        term,
+                        in.getLong(),
+                        in.get() != 0,
+                        in.getLong(),
+                        in.getLong(),
+                        in.hasRemaining() ? in.getLong() : 0);
+            case 5 ->
+                new Message.InstallSnapshotRequest(
+                        term,
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong(),
+                        Members.read(in),
+                        in.getInt(),
+                        in.getInt(),
+                        Encoding.bytes(in));
             case 6 -> new Message.InstallSnapshotResponse(term, in.getLong(), in.getLong(), in.getInt());
             case 7 -> new Message.TimeoutNow(term);
             case 8 -> new Message.Propose(requireProposalId(Encoding.bytes(in)));

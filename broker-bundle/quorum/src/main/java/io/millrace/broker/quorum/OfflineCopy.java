@@ -50,19 +50,26 @@ public final class OfflineCopy {
     /** Returns whether the log may lack entries that the member acknowledged. */
     public boolean isIncomplete() {
         ElectionState electionState = content.electionState();
-        return electionState.isIncomplete() || !content.log().isIntact() || log.end().isBefore(electionState.membership());
+        return electionState.isIncomplete()
+                || !content.log().isIntact()
+                || log.end().isBefore(electionState.membership());
     }
 
     /** Applies every entry, because any of them may have been committed without this member knowing. */
     public void replay(StateMachine stateMachine) {
         ProposalResults results = new ProposalResults(ProposalResults.MAX_RESULTS);
-        stateMachine.restore(log.snapshot().index(), results.restore(log.snapshot().bytes()));
+        stateMachine.restore(
+                log.snapshot().index(), results.restore(log.snapshot().bytes()));
         for (long index = log.snapshot().index() + 1; index <= log.lastIndex(); index++) {
             Entry entry = log.entry(index);
             if (entry.kind() == Entry.Kind.DATA) {
                 ProposalId id = ProposalId.of(entry.bytes());
                 Boolean earlierResult = results.find(id);
-                results.add(id, earlierResult != null ? earlierResult : stateMachine.apply(index, ProposalId.command(entry.bytes())));
+                results.add(
+                        id,
+                        earlierResult != null
+                                ? earlierResult
+                                : stateMachine.apply(index, ProposalId.command(entry.bytes())));
             }
         }
     }
@@ -75,7 +82,11 @@ public final class OfflineCopy {
         try (Store store = Store.open(directory, self(), false, FileChannel::open)) {
             long term = Math.max(store.electionState().term(), log.lastTerm()) + 1;
             Members singleVoter = new Members(List.of(self().withVoter(true)));
-            Snapshot first = new Snapshot(log.lastIndex() + 1, term, singleVoter, new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
+            Snapshot first = new Snapshot(
+                    log.lastIndex() + 1,
+                    term,
+                    singleVoter,
+                    new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
             EntryBatch empty = new EntryBatch(first.index(), term, List.of());
             new AcknowledgementFile(directory).delete();
             store.write(new Effects(store.electionState().withVote(term, null), first, empty, List.of()));

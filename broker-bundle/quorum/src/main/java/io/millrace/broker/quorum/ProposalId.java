@@ -14,7 +14,11 @@ record ProposalId(long processId, long sequence) {
     }
 
     byte[] prependTo(byte[] entry) {
-        return ByteBuffer.allocate(SIZE + entry.length).putLong(processId).putLong(sequence).put(entry).array();
+        return ByteBuffer.allocate(SIZE + entry.length)
+                .putLong(processId)
+                .putLong(sequence)
+                .put(entry)
+                .array();
     }
 
     /** Returns the proposed command, without the id. */

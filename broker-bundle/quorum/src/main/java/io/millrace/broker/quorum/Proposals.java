@@ -49,7 +49,9 @@ final class Proposals {
         for (Proposal proposal : pending.values()) {
             if (proposal.sentInTerm != term || now >= proposal.retryAt) {
                 boolean isAccepted = leader.test(new Message.Propose(proposal.entry));
-                proposal.backoffMs = proposal.sentInTerm == term ? Math.min(MAX_BACKOFF_MS, 2 * proposal.backoffMs) : INITIAL_BACKOFF_MS;
+                proposal.backoffMs = proposal.sentInTerm == term
+                        ? Math.min(MAX_BACKOFF_MS, 2 * proposal.backoffMs)
+                        : INITIAL_BACKOFF_MS;
                 proposal.sentInTerm = term;
                 proposal.retryAt = isAccepted && isLeader ? Long.MAX_VALUE : now + proposal.backoffMs;
             }

@@ -40,7 +40,8 @@ public final class Quorum implements AutoCloseable {
      *
      * @throws UncheckedIOException if the directory is not writable or already contains a log
      */
-    public static Quorum bootstrap(Path directory, Member self, byte[] snapshot, StateMachine stateMachine, Transport transport) {
+    public static Quorum bootstrap(
+            Path directory, Member self, byte[] snapshot, StateMachine stateMachine, Transport transport) {
         return create(directory, self, initialSnapshot(self, snapshot), Settings.DEFAULT, stateMachine, transport);
     }
 
@@ -55,13 +56,25 @@ public final class Quorum implements AutoCloseable {
     }
 
     static Snapshot initialSnapshot(Member self, byte[] state) {
-        return new Snapshot(1, 1, new Members(List.of(self.withVoter(true))), new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
+        return new Snapshot(
+                1,
+                1,
+                new Members(List.of(self.withVoter(true))),
+                new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
     }
 
-    static Quorum create(Path directory, Member self, Snapshot first, Settings settings, StateMachine stateMachine, Transport transport) {
+    static Quorum create(
+            Path directory,
+            Member self,
+            Snapshot first,
+            Settings settings,
+            StateMachine stateMachine,
+            Transport transport) {
         try {
             Store store = Store.create(directory, self, first, FileChannel::open);
-            return new Quorum(directory, new RaftDriver(directory, self, store, settings, FileChannel::open, stateMachine, transport));
+            return new Quorum(
+                    directory,
+                    new RaftDriver(directory, self, store, settings, FileChannel::open, stateMachine, transport));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the metadata log: " + e.getMessage(), e);
         }
@@ -80,10 +93,17 @@ public final class Quorum implements AutoCloseable {
         return open(directory, self, Settings.DEFAULT, FileChannel::open, stateMachine, transport);
     }
 
-    static Quorum open(Path directory, Member self, Settings settings, FileOpener opener, StateMachine stateMachine, Transport transport) {
+    static Quorum open(
+            Path directory,
+            Member self,
+            Settings settings,
+            FileOpener opener,
+            StateMachine stateMachine,
+            Transport transport) {
         try {
             Store store = Store.open(directory, self, false, opener);
-            return new Quorum(directory, new RaftDriver(directory, self, store, settings, opener, stateMachine, transport));
+            return new Quorum(
+                    directory, new RaftDriver(directory, self, store, settings, opener, stateMachine, transport));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open the metadata log: " + e.getMessage(), e);
         }
@@ -131,7 +151,8 @@ public final class Quorum implements AutoCloseable {
      */
     public CompletableFuture<Boolean> propose(byte[] entry, Duration timeout) {
         if (entry.length > Settings.MAX_ENTRY_BYTES) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("a metadata log entry of " + entry.length + " bytes exceeds the limit of " + Settings.MAX_ENTRY_BYTES));
+            return CompletableFuture.failedFuture(new IllegalArgumentException("a metadata log entry of " + entry.length
+                    + " bytes exceeds the limit of " + Settings.MAX_ENTRY_BYTES));
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -205,7 +226,8 @@ public final class Quorum implements AutoCloseable {
 
     /** Returns the error that made this member leave the quorum until the next restart; empty if there is none. */
     public Optional<String> failure() {
-        return Optional.ofNullable(thread.failure()).map(cause -> cause instanceof IllegalStateException ? cause.getMessage() : cause.toString());
+        return Optional.ofNullable(thread.failure())
+                .map(cause -> cause instanceof IllegalStateException ? cause.getMessage() : cause.toString());
     }
 
     /** Returns the current term, which increases with each election. */

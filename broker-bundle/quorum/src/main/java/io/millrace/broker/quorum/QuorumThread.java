@@ -17,13 +17,13 @@ final class QuorumThread implements AutoCloseable {
     private static final long MAX_QUEUED_BYTES = 128 << 20;
     /** The limit for the events that are handled with one write. */
     private static final long MAX_BATCH_BYTES = 32 << 20;
+
     private static final int EVENT_SIZE = 100;
     private static final long DISK_RETRY_MS = 1_000;
     private static final long LOG_INTERVAL_MS = 60_000;
 
     /** @param isLocal whether it is a request with a waiting caller, rather than a message from another member */
-    private record Event(Runnable action, int size, boolean isLocal) {
-    }
+    private record Event(Runnable action, int size, boolean isLocal) {}
 
     private final Path directory;
     private final RaftDriver driver;
@@ -78,7 +78,11 @@ final class QuorumThread implements AutoCloseable {
                 }
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("this node has left the metadata quorum ({}) and leads no partition until it is restarted: {}", directory, e.toString(), e);
+            LOG.error(
+                    "this node has left the metadata quorum ({}) and leads no partition until it is restarted: {}",
+                    directory,
+                    e.toString(),
+                    e);
             failure = e;
             isClosed = true;
             driver.stepDown();
@@ -119,7 +123,10 @@ final class QuorumThread implements AutoCloseable {
     private void logDiskFailure(IOException e) {
         long now = RaftDriver.now();
         if (now >= nextLogAt) {
-            LOG.error("cannot write to {}; this node is out of the metadata quorum until a write succeeds: {}", directory, e.toString());
+            LOG.error(
+                    "cannot write to {}; this node is out of the metadata quorum until a write succeeds: {}",
+                    directory,
+                    e.toString());
             nextLogAt = now + LOG_INTERVAL_MS;
         }
     }
@@ -143,7 +150,7 @@ final class QuorumThread implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        events.add(new Event(() -> { }, 0, true));
+        events.add(new Event(() -> {}, 0, true));
         synchronized (events) {
             events.notifyAll();
         }

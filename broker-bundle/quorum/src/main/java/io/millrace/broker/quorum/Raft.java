@@ -34,6 +34,7 @@ final class Raft {
      * after a learner has rejected its pre-vote.
      */
     private static final int WAIT_IF_INCOMPLETE = 16;
+
     private static final int WAIT_AFTER_REJECTION = 3;
 
     private final Member self;
@@ -51,6 +52,7 @@ final class Raft {
     private int electionAttempts;
     /** Until this time, a former leader's lease may rely on this member not voting. */
     private long promisedUntil;
+
     private long learnerWaitDeadline;
     /** See {@link Message.AppendEntriesResponse}. */
     private long repairId;
@@ -61,7 +63,16 @@ final class Raft {
      * @param commitIndex an index known to be committed, such as the last applied one; raised to the snapshot's index
      * @param knownAcks any earlier result of {@link #acknowledged}
      */
-    Raft(Member self, Settings settings, Rules rules, RandomGenerator random, ElectionState electionState, RaftLog log, long commitIndex, Map<Uuid, Long> knownAcks, long now) {
+    Raft(
+            Member self,
+            Settings settings,
+            Rules rules,
+            RandomGenerator random,
+            ElectionState electionState,
+            RaftLog log,
+            long commitIndex,
+            Map<Uuid, Long> knownAcks,
+            long now) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
@@ -70,12 +81,17 @@ final class Raft {
         this.log = log;
         this.commitIndex = Math.max(commitIndex, log.snapshot().index());
         acknowledged.putAll(knownAcks);
-        if (electionState.isIncomplete() || log.end().isBefore(electionState.membership()) || rules.hasLost(acknowledgedBy(self), log.lastIndex())) {
+        if (electionState.isIncomplete()
+                || log.end().isBefore(electionState.membership())
+                || rules.hasLost(acknowledgedBy(self), log.lastIndex())) {
             beginRepair();
         }
         // The previous process may have responded to a leader just before it stopped.
         this.promisedUntil = now + settings.minElectionTimeout();
-        this.learnerWaitDeadline = now + (isIncomplete() ? (long) WAIT_IF_INCOMPLETE * settings.maxElectionTimeout() : settings.minElectionTimeout());
+        this.learnerWaitDeadline = now
+                + (isIncomplete()
+                        ? (long) WAIT_IF_INCOMPLETE * settings.maxElectionTimeout()
+                        : settings.minElectionTimeout());
         boolean isOnlyVoter = log.members().isMajority(voter -> voter.id().equals(self.id()));
         this.role = new Follower(null, now, isOnlyVoter ? now : electionDeadline(now), null);
     }
@@ -131,9 +147,13 @@ final class Raft {
             acknowledged.merge(self.id(), commitIndex, Math::max);
         }
         asLeader().ifPresent(leader -> mergeAcknowledged(leader.acknowledged()));
-        acknowledged.keySet().removeIf(id -> !id.equals(self.id()) && log.members().find(id).isEmpty());
-        boolean othersVote = log.members().voters().stream().anyMatch(voter -> !voter.id().equals(self.id()));
-        Position membership = othersVote ? new Position(log.term(log.membersIndex()), log.membersIndex()) : Position.NONE;
+        acknowledged
+                .keySet()
+                .removeIf(id -> !id.equals(self.id()) && log.members().find(id).isEmpty());
+        boolean othersVote =
+                log.members().voters().stream().anyMatch(voter -> !voter.id().equals(self.id()));
+        Position membership =
+                othersVote ? new Position(log.term(log.membersIndex()), log.membersIndex()) : Position.NONE;
         if (!isIncomplete() || electionState.membership().isBefore(membership)) {
             setElectionState(electionState.withMembership(membership));
         }
@@ -187,7 +207,11 @@ final class Raft {
      * disks, candidates would otherwise split the vote forever.
      */
     private long electionDeadline(long now) {
-        return now + random.nextInt(settings.minElectionTimeout(), (settings.maxElectionTimeout() << Math.clamp(electionAttempts - 1, 0, MAX_TIMEOUT_DOUBLINGS)) + 1);
+        return now
+                + random.nextInt(
+                        settings.minElectionTimeout(),
+                        (settings.maxElectionTimeout() << Math.clamp(electionAttempts - 1, 0, MAX_TIMEOUT_DOUBLINGS))
+                                + 1);
     }
 
     private void startElection(Election election, long now) {
@@ -195,27 +219,45 @@ final class Raft {
             electionAttempts++;
             setElectionState(electionState.withVote(term() + 1, self.id()));
         }
-        Candidate candidate = new Candidate(election == Election.PRE_VOTE ? term() + 1 : term(), election, new HashMap<>(Map.of(self.id(), isIncomplete())), electionDeadline(now));
+        Candidate candidate = new Candidate(
+                election == Election.PRE_VOTE ? term() + 1 : term(),
+                election,
+                new HashMap<>(Map.of(self.id(), isIncomplete())),
+                electionDeadline(now));
         role = candidate;
-        boolean isLogSuspect = election == Election.PRE_VOTE && (isIncomplete() || rules.consultsLearners(log.members()));
+        boolean isLogSuspect =
+                election == Election.PRE_VOTE && (isIncomplete() || rules.consultsLearners(log.members()));
         for (Member member : isLogSuspect ? log.members().all() : log.members().voters()) {
             if (!member.id().equals(self.id())) {
-                send(member, new Message.VoteRequest(candidate.term(), election, log.lastIndex(), log.lastTerm(), isLogSuspect ? CandidateLog.SUSPECT : CandidateLog.TRUSTED,
-                        acknowledgedBy(member)));
+                send(
+                        member,
+                        new Message.VoteRequest(
+                                candidate.term(),
+                                election,
+                                log.lastIndex(),
+                                log.lastTerm(),
+                                isLogSuspect ? CandidateLog.SUSPECT : CandidateLog.TRUSTED,
+                                acknowledgedBy(member)));
             }
         }
         checkElectionResult(candidate, now);
     }
 
     private void checkElectionResult(Candidate candidate, long now) {
-        if (!rules.knowsMembers(log.end(), electionState) || !rules.isElected(log.members(), candidate::hasVoteFrom, voter -> candidate.votes().get(voter.id()))) {
+        if (!rules.knowsMembers(log.end(), electionState)
+                || !rules.isElected(
+                        log.members(),
+                        candidate::hasVoteFrom,
+                        voter -> candidate.votes().get(voter.id()))) {
             return;
         }
         if (candidate.election() != Election.PRE_VOTE) {
             electionAttempts = 0;
             isRepaired = isIncomplete();
             role = new Leader(self.id(), term(), settings, rules, log, commitIndex, now);
-        } else if (!rules.consultsLearners(log.members()) || now >= learnerWaitDeadline || log.members().all().stream().allMatch(candidate::hasVoteFrom)) {
+        } else if (!rules.consultsLearners(log.members())
+                || now >= learnerWaitDeadline
+                || log.members().all().stream().allMatch(candidate::hasVoteFrom)) {
             startElection(Election.VOTE, now);
         }
     }
@@ -227,20 +269,23 @@ final class Raft {
 
     void receive(Member from, Message message, long now) {
         if (message instanceof Message.VoteResponse vote && !vote.isGranted()) {
-            learnerWaitDeadline = Math.max(learnerWaitDeadline, now + (long) WAIT_AFTER_REJECTION * settings.maxElectionTimeout());
+            learnerWaitDeadline =
+                    Math.max(learnerWaitDeadline, now + (long) WAIT_AFTER_REJECTION * settings.maxElectionTimeout());
         }
         switch (message) {
             case Message.MissingEntries missing -> handleMissingEntries(missing, now);
             case Message.LeaderRequest request -> handleLeaderRequest(request, now);
             case Message.VoteRequest request -> handleVoteRequest(from, request, now);
-            case Message.VoteResponse vote when vote.election() == Election.PRE_VOTE && vote.isGranted() -> handleVoteResponse(from, vote, now);
+            case Message.VoteResponse vote
+            when vote.election() == Election.PRE_VOTE && vote.isGranted() -> handleVoteResponse(from, vote, now);
             default -> {
                 if (message.term() > term()) {
                     becomeFollower(message.term(), now);
                 }
                 if (message.term() == term()) {
                     handleInCurrentTerm(from, message, now);
-                } else if (message instanceof Message.AppendEntriesRequest || message instanceof Message.InstallSnapshotRequest) {
+                } else if (message instanceof Message.AppendEntriesRequest
+                        || message instanceof Message.InstallSnapshotRequest) {
                     // The sender is a stale leader. This response carries the new term to it.
                     send(from, new Message.AppendEntriesResponse(term(), 0, false, 0, 0, 0));
                 }
@@ -253,10 +298,13 @@ final class Raft {
             case Message.VoteResponse vote -> handleVoteResponse(from, vote, now);
             case Message.AppendEntriesRequest request -> handleAppendEntries(from, request, now);
             case Message.InstallSnapshotRequest chunk -> handleInstallSnapshot(from, chunk, now);
-            case Message.AppendEntriesResponse response -> asLeader().ifPresent(leader -> leader.onResponse(from, response, now));
-            case Message.InstallSnapshotResponse response -> asLeader().ifPresent(leader -> leader.onResponse(from, response, now));
-            case Message.TimeoutNow _ when log.members().isVoter(self.id()) && role instanceof Follower -> startElection(Election.TRANSFER, now);
-            case Message.TimeoutNow _, Message.VoteRequest _, Message.MissingEntries _, Message.LeaderRequest _ -> { }
+            case Message.AppendEntriesResponse response ->
+                asLeader().ifPresent(leader -> leader.onResponse(from, response, now));
+            case Message.InstallSnapshotResponse response ->
+                asLeader().ifPresent(leader -> leader.onResponse(from, response, now));
+            case Message.TimeoutNow _
+            when log.members().isVoter(self.id()) && role instanceof Follower -> startElection(Election.TRANSFER, now);
+            case Message.TimeoutNow _, Message.VoteRequest _, Message.MissingEntries _, Message.LeaderRequest _ -> {}
         }
         asLeader().ifPresent(leader -> commitIndex = leader.commitIndex());
     }
@@ -289,14 +337,25 @@ final class Raft {
             }
             return;
         }
-        boolean isUpToDate = rules.isUpToDate(request.lastLogIndex(), request.lastLogTerm(), log) && rules.knowsMembers(new Position(request.lastLogTerm(), request.lastLogIndex()), electionState)
-                && !rules.hasLost(acknowledgedBy(from), request.lastLogIndex()) && !(isIncomplete() && request.candidateLog() == CandidateLog.EARLIER_RELEASE);
+        boolean isUpToDate = rules.isUpToDate(request.lastLogIndex(), request.lastLogTerm(), log)
+                && rules.knowsMembers(new Position(request.lastLogTerm(), request.lastLogIndex()), electionState)
+                && !rules.hasLost(acknowledgedBy(from), request.lastLogIndex())
+                && !(isIncomplete() && request.candidateLog() == CandidateLog.EARLIER_RELEASE);
         if (isPreVote) {
-            if (request.candidateLog() == CandidateLog.SUSPECT && request.lastLogIndex() < log.lastIndex() && log.term(request.lastLogIndex()) == request.lastLogTerm()) {
-                send(from, new Message.MissingEntries(term(), log.entriesAfter(request.lastLogIndex(), log.lastIndex(), settings.chunkSize())));
+            if (request.candidateLog() == CandidateLog.SUSPECT
+                    && request.lastLogIndex() < log.lastIndex()
+                    && log.term(request.lastLogIndex()) == request.lastLogTerm()) {
+                send(
+                        from,
+                        new Message.MissingEntries(
+                                term(),
+                                log.entriesAfter(request.lastLogIndex(), log.lastIndex(), settings.chunkSize())));
             }
             boolean isGranted = request.term() > term() && isUpToDate;
-            send(from, new Message.VoteResponse(isGranted ? request.term() : term(), Election.PRE_VOTE, isGranted, isIncomplete()));
+            send(
+                    from,
+                    new Message.VoteResponse(
+                            isGranted ? request.term() : term(), Election.PRE_VOTE, isGranted, isIncomplete()));
             return;
         }
         if (request.term() > term()) {
@@ -315,8 +374,10 @@ final class Raft {
         return switch (role) {
             case Leader _ -> true;
             case Candidate _ -> false;
-            case Follower follower -> follower.leader() != null && !follower.leader().id().equals(requester.id())
-                    && now - follower.lastContact() < settings.minElectionTimeout();
+            case Follower follower ->
+                follower.leader() != null
+                        && !follower.leader().id().equals(requester.id())
+                        && now - follower.lastContact() < settings.minElectionTimeout();
         };
     }
 
@@ -344,9 +405,13 @@ final class Raft {
         electionAttempts = 0;
         role = new Follower(leader, now, electionDeadline(now), null);
         EntryBatch batch = request.batch();
-        if (!isIncomplete() && request.ackState() != null && rules.hasLost(request.ackState().matchIndex(), log.lastIndex())) {
+        if (!isIncomplete()
+                && request.ackState() != null
+                && rules.hasLost(request.ackState().matchIndex(), log.lastIndex())) {
             // A stale copy of the directory may have lost its vote in this term, and any membership change.
-            setElectionState(electionState.withVote(term(), leader.id()).withMembership(new Position(term(), request.ackState().matchIndex())));
+            setElectionState(electionState
+                    .withVote(term(), leader.id())
+                    .withMembership(new Position(term(), request.ackState().matchIndex())));
             beginRepair();
         }
         if (request.ackState() != null) {
@@ -356,24 +421,36 @@ final class Raft {
             isRepaired |= isIncomplete() && rules.isRepaired(request, repairId, log);
             // Entries after this batch are not known to match the leader's.
             commitIndex = Math.max(commitIndex, Math.min(request.leaderCommit(), batch.lastIndex()));
-            send(leader, new Message.AppendEntriesResponse(term(), request.round(), true, batch.lastIndex(), 0, repairId));
+            send(
+                    leader,
+                    new Message.AppendEntriesResponse(term(), request.round(), true, batch.lastIndex(), 0, repairId));
         } else {
             long possibleMatch = log.findPossibleMatch(batch.prevLogIndex(), batch.prevLogTerm());
-            send(leader, new Message.AppendEntriesResponse(term(), request.round(), false, possibleMatch, log.term(possibleMatch), repairId));
+            send(
+                    leader,
+                    new Message.AppendEntriesResponse(
+                            term(), request.round(), false, possibleMatch, log.term(possibleMatch), repairId));
         }
     }
 
     private void handleInstallSnapshot(Member leader, Message.InstallSnapshotRequest chunk, long now) {
-        IncomingSnapshot incoming = role instanceof Follower follower && follower.incomingSnapshot() != null && follower.incomingSnapshot().matches(chunk) ? follower.incomingSnapshot()
+        IncomingSnapshot incoming = role instanceof Follower follower
+                        && follower.incomingSnapshot() != null
+                        && follower.incomingSnapshot().matches(chunk)
+                ? follower.incomingSnapshot()
                 : new IncomingSnapshot(chunk);
         role = new Follower(leader, now, electionDeadline(now), incoming);
         if (chunk.lastIncludedIndex() > commitIndex) {
             incoming.add(chunk);
             if (incoming.bytesReceived() < chunk.size()) {
-                send(leader, new Message.InstallSnapshotResponse(term(), chunk.round(), chunk.lastIncludedIndex(), incoming.bytesReceived()));
+                send(
+                        leader,
+                        new Message.InstallSnapshotResponse(
+                                term(), chunk.round(), chunk.lastIncludedIndex(), incoming.bytesReceived()));
                 return;
             }
-            log.install(new Snapshot(chunk.lastIncludedIndex(), chunk.lastIncludedTerm(), chunk.members(), incoming.bytes()));
+            log.install(new Snapshot(
+                    chunk.lastIncludedIndex(), chunk.lastIncludedTerm(), chunk.members(), incoming.bytes()));
             commitIndex = chunk.lastIncludedIndex();
         }
         role = new Follower(leader, now, electionDeadline(now), null);
@@ -387,7 +464,11 @@ final class Raft {
 
     /** Compacts the log, given the state machine's state at an applied index. */
     void compact(long applied, byte[] state, long now) {
-        log.compact(applied, state, asLeader().map(leader -> leader.minMatchIndex(now)).orElse(applied), settings);
+        log.compact(
+                applied,
+                state,
+                asLeader().map(leader -> leader.minMatchIndex(now)).orElse(applied),
+                settings);
     }
 
     private void send(Member to, Message message) {
@@ -401,7 +482,8 @@ final class Raft {
             recordPersistedLog();
         }
         Snapshot snapshot = log.needsRewrite() ? log.snapshot() : null;
-        Effects effects = new Effects(isElectionStateDirty ? electionState : null, snapshot, log.takeUnwritten(), List.copyOf(messages));
+        Effects effects = new Effects(
+                isElectionStateDirty ? electionState : null, snapshot, log.takeUnwritten(), List.copyOf(messages));
         isElectionStateDirty = false;
         messages.clear();
         return effects;
@@ -410,7 +492,11 @@ final class Raft {
     /** Returns the heartbeats to send during a write. Must be called before the write starts. */
     FsyncHeartbeats fsyncHeartbeats() {
         return switch (role) {
-            case Follower follower -> new FsyncHeartbeats(term(), follower.leader() == null ? null : follower.leader().id(), List.of());
+            case Follower follower ->
+                new FsyncHeartbeats(
+                        term(),
+                        follower.leader() == null ? null : follower.leader().id(),
+                        List.of());
             case Candidate _ -> new FsyncHeartbeats(term(), null, List.of());
             case Leader leader -> new FsyncHeartbeats(term(), null, leader.heartbeats());
         };
@@ -425,9 +511,14 @@ final class Raft {
     void onPersisted(FsyncHeartbeats heartbeats, long now) {
         recordPersistedLog();
         switch (role) {
-            case Follower follower -> role = new Follower(follower.leader(), heartbeats.lastContact(follower.leader(), follower.lastContact()), Math.max(follower.deadline(), electionDeadline(now)),
-                    follower.incomingSnapshot());
-            case Candidate candidate -> role = new Candidate(candidate.term(), candidate.election(), candidate.votes(), electionDeadline(now));
+            case Follower follower ->
+                role = new Follower(
+                        follower.leader(),
+                        heartbeats.lastContact(follower.leader(), follower.lastContact()),
+                        Math.max(follower.deadline(), electionDeadline(now)),
+                        follower.incomingSnapshot());
+            case Candidate candidate ->
+                role = new Candidate(candidate.term(), candidate.election(), candidate.votes(), electionDeadline(now));
             case Leader leader -> {
                 leader.onPersisted(log.lastIndex());
                 commitIndex = leader.commitIndex();

@@ -43,22 +43,32 @@ final class RaftDriver {
     private final Transport transport;
     private final LastContact lastContact;
     private final AcknowledgementFile acknowledgements;
-    private final Proposals proposals = new Proposals(ThreadLocalRandom.current().nextLong());
+    private final Proposals proposals =
+            new Proposals(ThreadLocalRandom.current().nextLong());
     private final ProposalResults results = new ProposalResults(ProposalResults.MAX_RESULTS);
     private final MembershipChanges membershipChanges = new MembershipChanges();
     private final List<CompletableFuture<Void>> resignations = new ArrayList<>();
     /** The address that each member last reported for itself, which can be newer than the one in the log. */
     private final Map<Uuid, String> addresses = new HashMap<>();
+
     private Store store;
     private Raft raft;
     private long nextSnapshot = Long.MIN_VALUE;
     /** Set while a write is in progress; otherwise null. */
     private volatile FsyncHeartbeats fsyncHeartbeats;
+
     private volatile long lastApplied;
     private volatile boolean isIncomplete;
     private volatile View view = View.EMPTY;
 
-    RaftDriver(Path directory, Member self, Store store, Settings settings, FileOpener opener, StateMachine stateMachine, Transport transport) {
+    RaftDriver(
+            Path directory,
+            Member self,
+            Store store,
+            Settings settings,
+            FileOpener opener,
+            StateMachine stateMachine,
+            Transport transport) {
         this.directory = directory;
         this.self = self;
         this.settings = settings;
@@ -71,14 +81,27 @@ final class RaftDriver {
         start(store);
         restoreSnapshot();
         // Publish the members before the quorum thread takes its first step.
-        view = new View(OptionalInt.empty(), view.term(), false, raft.log().members().all(), List.of());
+        view = new View(
+                OptionalInt.empty(), view.term(), false, raft.log().members().all(), List.of());
     }
 
     private void start(Store next) {
         store = next;
         RaftLog log = next.log(new Rules());
-        raft = new Raft(self, settings, new Rules(), new SplittableRandom(), next.electionState(), log, Math.min(lastApplied, log.lastIndex()), acknowledgements.read(), now());
-        if (log.members().find(self.id()).filter(known -> !known.address().equals(self.address())).isPresent()) {
+        raft = new Raft(
+                self,
+                settings,
+                new Rules(),
+                new SplittableRandom(),
+                next.electionState(),
+                log,
+                Math.min(lastApplied, log.lastIndex()),
+                acknowledgements.read(),
+                now());
+        if (log.members()
+                .find(self.id())
+                .filter(known -> !known.address().equals(self.address()))
+                .isPresent()) {
             membershipChanges.addMember(self.withVoter(false), new CompletableFuture<>());
         }
     }
@@ -131,7 +154,8 @@ final class RaftDriver {
     void removeMember(int node, CompletableFuture<Void> result) {
         Members members = raft.log().members();
         if (members.containsNode(node) && members.without(node).isEmpty()) {
-            result.completeExceptionally(new IllegalArgumentException("node " + node + " is the only voter; add another voter first"));
+            result.completeExceptionally(
+                    new IllegalArgumentException("node " + node + " is the only voter; add another voter first"));
         } else {
             membershipChanges.removeMember(node, result);
         }
@@ -174,7 +198,8 @@ final class RaftDriver {
             proposals.sendDue(proposal -> sendToLeader(leader, proposal), raft.term(), isLeader, now());
             membershipChanges.sendDue(request -> sendToLeader(leader, request), now());
         });
-        resignations.removeIf(result -> !raft.asLeader().filter(role -> role.transferLeadership(now())).isPresent() && result.complete(null));
+        resignations.removeIf(result ->
+                !raft.asLeader().filter(role -> role.transferLeadership(now())).isPresent() && result.complete(null));
     }
 
     private boolean sendToLeader(Member leader, Message.LeaderRequest request) {
@@ -188,7 +213,9 @@ final class RaftDriver {
     /** Writes the effects to disk, and returns the heartbeats that were exchanged during the write. */
     private FsyncHeartbeats write(Effects effects) throws IOException {
         FsyncHeartbeats current = raft.fsyncHeartbeats();
-        List<Envelope> heartbeats = current.heartbeats().stream().map(heartbeat -> new Envelope(withLatestAddress(heartbeat.to()), heartbeat.message())).toList();
+        List<Envelope> heartbeats = current.heartbeats().stream()
+                .map(heartbeat -> new Envelope(withLatestAddress(heartbeat.to()), heartbeat.message()))
+                .toList();
         fsyncHeartbeats = current;
         long deadline = now() + MAX_WRITE_MS;
         scheduleHeartbeats(current, heartbeats, deadline);
@@ -207,12 +234,14 @@ final class RaftDriver {
 
     private void scheduleHeartbeats(FsyncHeartbeats current, List<Envelope> heartbeats, long deadline) {
         if (!heartbeats.isEmpty()) {
-            CompletableFuture.delayedExecutor(settings.heartbeatInterval(), TimeUnit.MILLISECONDS).execute(() -> {
-                if (fsyncHeartbeats == current && now() < deadline) {
-                    heartbeats.forEach(heartbeat -> send(heartbeat.to(), FsyncHeartbeats.stamp(heartbeat.message(), now())));
-                    scheduleHeartbeats(current, heartbeats, deadline);
-                }
-            });
+            CompletableFuture.delayedExecutor(settings.heartbeatInterval(), TimeUnit.MILLISECONDS)
+                    .execute(() -> {
+                        if (fsyncHeartbeats == current && now() < deadline) {
+                            heartbeats.forEach(heartbeat ->
+                                    send(heartbeat.to(), FsyncHeartbeats.stamp(heartbeat.message(), now())));
+                            scheduleHeartbeats(current, heartbeats, deadline);
+                        }
+                    });
         }
     }
 
@@ -224,7 +253,8 @@ final class RaftDriver {
         lastContact.onReceive(packet.from(), packet.message(), now());
         FsyncHeartbeats current = fsyncHeartbeats;
         if (current != null) {
-            current.respond(packet.from(), packet.message(), now()).ifPresent(response -> send(packet.from(), response));
+            current.respond(packet.from(), packet.message(), now())
+                    .ifPresent(response -> send(packet.from(), response));
         }
     }
 
@@ -272,32 +302,59 @@ final class RaftDriver {
 
     /** Publishes the current state to other threads, and notifies the state machine of a leader change. */
     private void publishView() {
-        boolean isLeader = raft.asLeader().filter(role -> lastApplied >= role.termStartIndex()).isPresent();
-        OptionalInt leader = raft.leader().map(member -> OptionalInt.of(member.node())).orElse(OptionalInt.empty());
+        boolean isLeader = raft.asLeader()
+                .filter(role -> lastApplied >= role.termStartIndex())
+                .isPresent();
+        OptionalInt leader =
+                raft.leader().map(member -> OptionalInt.of(member.node())).orElse(OptionalInt.empty());
         View before = view;
         // While there is a leader, new addresses reach the log, so a self-reported address may be the older one.
-        view = new View(leader, raft.term(), isLeader, raft.log().members().all().stream()
-                .map(member -> leader.isEmpty() || leader.getAsInt() == member.node() ? withLatestAddress(member) : member).toList(), progress());
+        view = new View(
+                leader,
+                raft.term(),
+                isLeader,
+                raft.log().members().all().stream()
+                        .map(member -> leader.isEmpty() || leader.getAsInt() == member.node()
+                                ? withLatestAddress(member)
+                                : member)
+                        .toList(),
+                progress());
         if (raft.isIncomplete() != isIncomplete) {
             isIncomplete = raft.isIncomplete();
             if (isIncomplete) {
-                LOG.warn("{} may lack entries that this node acknowledged; until a leader has repaired the log, this node's vote counts only in elections in which all voters take part", directory);
+                LOG.warn(
+                        "{} may lack entries that this node acknowledged; until a leader has repaired the log, this"
+                                + " node's vote counts only in elections in which all voters take part",
+                        directory);
             } else {
                 LOG.info("the metadata log in {} is complete again", directory);
             }
         }
         if (!leader.equals(before.leader()) || raft.term() != before.term() || isLeader != before.isLeader()) {
-            LOG.info("metadata quorum term {}: {}", raft.term(), leader.isEmpty() ? "no leader" : isLeader ? "this node is the leader" : "node " + leader.getAsInt() + " is the leader");
+            LOG.info(
+                    "metadata quorum term {}: {}",
+                    raft.term(),
+                    leader.isEmpty()
+                            ? "no leader"
+                            : isLeader ? "this node is the leader" : "node " + leader.getAsInt() + " is the leader");
             stateMachine.onLeaderChange(leader, raft.term(), isLeader);
         }
     }
 
     private List<MemberStatus> progress() {
         long epochOffset = System.currentTimeMillis() - now();
-        return raft.asLeader().map(role -> raft.log().members().all().stream().map(member -> role.follower(member.id())
-                .map(follower -> new MemberStatus(member, follower.matchIndex(), follower.lastContact() < 0 ? -1 : follower.lastContact() + epochOffset,
-                        follower.lastCaughtUp() < 0 ? -1 : follower.lastCaughtUp() + epochOffset))
-                .orElseGet(() -> new MemberStatus(member, raft.log().lastIndex(), now() + epochOffset, now() + epochOffset))).toList()).orElse(List.of());
+        return raft.asLeader()
+                .map(role -> raft.log().members().all().stream()
+                        .map(member -> role.follower(member.id())
+                                .map(follower -> new MemberStatus(
+                                        member,
+                                        follower.matchIndex(),
+                                        follower.lastContact() < 0 ? -1 : follower.lastContact() + epochOffset,
+                                        follower.lastCaughtUp() < 0 ? -1 : follower.lastCaughtUp() + epochOffset))
+                                .orElseGet(() -> new MemberStatus(
+                                        member, raft.log().lastIndex(), now() + epochOffset, now() + epochOffset)))
+                        .toList())
+                .orElse(List.of());
     }
 
     /** Steps down after a disk failure. */
@@ -316,7 +373,8 @@ final class RaftDriver {
     void close() {
         store.close();
         acknowledgements.close();
-        IllegalStateException closed = new IllegalStateException("the metadata quorum is closed; the change may or may not be committed");
+        IllegalStateException closed =
+                new IllegalStateException("the metadata quorum is closed; the change may or may not be committed");
         proposals.fail(closed);
         membershipChanges.fail(closed);
         resignations.forEach(result -> result.complete(null));

@@ -21,6 +21,7 @@ final class RaftLog {
     private long size;
     /** The log is unchanged up to this index since the last write. */
     private long writtenIndex;
+
     private boolean needsRewrite;
 
     /**
@@ -127,9 +128,13 @@ final class RaftLog {
             }
             if (index <= lastIndex() && rules.conflicts(term(index), entry.term())) {
                 if (index <= commitIndex) {
-                    throw new IllegalStateException("the leader's metadata lacks a change that this node knows to be committed (entry " + index + " of term " + term(index)
-                            + "; the leader's is of term " + entry.term() + "), for example because a node was restored from a backup. To keep the change, stop all nodes and run"
-                            + " 'millrace cluster recover' on this one; to discard it, run 'millrace cluster recover --rejoin' here");
+                    throw new IllegalStateException(
+                            "the leader's metadata lacks a change that this node knows to be committed (entry " + index
+                                    + " of term " + term(index)
+                                    + "; the leader's is of term " + entry.term()
+                                    + "), for example because a node was restored from a backup. To keep the change,"
+                                    + " stop all nodes and run 'millrace cluster recover' on this one; to discard it,"
+                                    + " run 'millrace cluster recover --rejoin' here");
                 }
                 truncateAfter(index - 1);
             }
@@ -164,7 +169,9 @@ final class RaftLog {
     EntryBatch entriesAfter(long prevLogIndex, long end, int maxBytes) {
         List<Entry> batch = new ArrayList<>();
         long remaining = maxBytes;
-        for (long index = prevLogIndex + 1; index <= end && (batch.isEmpty() || remaining >= entry(index).bytes().length); index++) {
+        for (long index = prevLogIndex + 1;
+                index <= end && (batch.isEmpty() || remaining >= entry(index).bytes().length);
+                index++) {
             batch.add(entry(index));
             remaining -= entry(index).bytes().length;
         }
@@ -191,7 +198,9 @@ final class RaftLog {
         snapshot = new Snapshot(index, term(index), membersAt(index), state);
         long newBase = index;
         long retained = 0;
-        while (newBase > baseIndex && (retained += entry(newBase).bytes().length) <= (newBase > minMatchIndex ? settings.snapshotThreshold() : settings.retainedBytes())) {
+        while (newBase > baseIndex
+                && (retained += entry(newBase).bytes().length)
+                        <= (newBase > minMatchIndex ? settings.snapshotThreshold() : settings.retainedBytes())) {
             newBase--;
         }
         baseTerm = term(newBase);
@@ -222,7 +231,8 @@ final class RaftLog {
 
     /** Returns the entries to write, and marks them as written; null if there are none. */
     EntryBatch takeUnwritten() {
-        EntryBatch batch = needsRewrite ? new EntryBatch(baseIndex, baseTerm, List.copyOf(entries))
+        EntryBatch batch = needsRewrite
+                ? new EntryBatch(baseIndex, baseTerm, List.copyOf(entries))
                 : writtenIndex < lastIndex() ? entriesAfter(writtenIndex, lastIndex(), Integer.MAX_VALUE) : null;
         writtenIndex = lastIndex();
         needsRewrite = false;

@@ -24,18 +24,22 @@ final class ReplicaProgress {
     private boolean isInFlight;
     /** The round of the last request, and the first round whose rejection is not stale. */
     private long round;
+
     private long firstFreshRound;
     private long sentCommitIndex;
     /** The snapshot being sent with InstallSnapshot, if the member needs entries that were compacted. */
     private Snapshot snapshot;
+
     private int snapshotOffset;
     private long lastContact = -1;
     private long lastCaughtUp = -1;
     /** The leader's last index at some time. A member that reaches it counts as caught up at that time. */
     private long catchUpIndex;
+
     private long catchUpTime;
     /** See {@link Message.AckState}. */
     private long repairId;
+
     private long repairEndIndex;
 
     ReplicaProgress(Settings settings, Rules rules, long nextIndex, long now) {
@@ -81,7 +85,14 @@ final class ReplicaProgress {
      * @param end the last index to replicate
      * @param isHeartbeatDue whether to send a request even if nothing is new
      */
-    Message nextRequest(RaftLog log, long term, long commitIndex, Map<Uuid, Long> voters, long end, boolean isHeartbeatDue, long now) {
+    Message nextRequest(
+            RaftLog log,
+            long term,
+            long commitIndex,
+            Map<Uuid, Long> voters,
+            long end,
+            boolean isHeartbeatDue,
+            long now) {
         if (snapshot == null && log.term(nextIndex - 1) < 0) {
             snapshot = log.snapshot();
             snapshotOffset = 0;
@@ -109,16 +120,42 @@ final class ReplicaProgress {
     /** Returns a plain heartbeat, which is safe to send at any time in this term. */
     Message heartbeat(RaftLog log, long term, long commitIndex) {
         if (snapshot != null) {
-            return new Message.InstallSnapshotRequest(term, 0, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, snapshotOffset, EMPTY);
+            return new Message.InstallSnapshotRequest(
+                    term,
+                    0,
+                    snapshot.index(),
+                    snapshot.term(),
+                    snapshot.members(),
+                    snapshot.bytes().length,
+                    snapshotOffset,
+                    EMPTY);
         }
         long prevLogIndex = log.term(matchIndex) < 0 ? log.snapshot().index() : matchIndex;
-        return new Message.AppendEntriesRequest(term, 0, new EntryBatch(prevLogIndex, log.term(prevLogIndex), List.of()), commitIndex, ackState(Map.of()));
+        return new Message.AppendEntriesRequest(
+                term,
+                0,
+                new EntryBatch(prevLogIndex, log.term(prevLogIndex), List.of()),
+                commitIndex,
+                ackState(Map.of()));
     }
 
     private Message nextSnapshotChunk(long term, long now) {
         round = Rounds.after(round, now);
-        byte[] bytes = isInFlight ? EMPTY : Arrays.copyOfRange(snapshot.bytes(), snapshotOffset, Math.min(snapshot.bytes().length, snapshotOffset + settings.chunkSize()));
-        Message request = new Message.InstallSnapshotRequest(term, round, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, snapshotOffset, bytes);
+        byte[] bytes = isInFlight
+                ? EMPTY
+                : Arrays.copyOfRange(
+                        snapshot.bytes(),
+                        snapshotOffset,
+                        Math.min(snapshot.bytes().length, snapshotOffset + settings.chunkSize()));
+        Message request = new Message.InstallSnapshotRequest(
+                term,
+                round,
+                snapshot.index(),
+                snapshot.term(),
+                snapshot.members(),
+                snapshot.bytes().length,
+                snapshotOffset,
+                bytes);
         snapshotOffset += bytes.length;
         isInFlight = true;
         return request;
@@ -155,7 +192,9 @@ final class ReplicaProgress {
 
     void onResponse(Message.InstallSnapshotResponse response, long now) {
         lastContact = now;
-        if (snapshot == null || response.index() != snapshot.index() || response.bytesReceived() > snapshot.bytes().length) {
+        if (snapshot == null
+                || response.index() != snapshot.index()
+                || response.bytesReceived() > snapshot.bytes().length) {
             return;
         }
         if (response.bytesReceived() >= snapshotOffset) {

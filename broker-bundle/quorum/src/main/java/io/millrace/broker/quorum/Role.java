@@ -18,8 +18,8 @@ sealed interface Role permits Role.Follower, Role.Candidate, Leader {
     long deadline();
 
     /** Also the role of learners, and of members not yet added. The leader is null if unknown. */
-    record Follower(Member leader, long lastContact, long deadline, IncomingSnapshot incomingSnapshot) implements Role {
-    }
+    record Follower(Member leader, long lastContact, long deadline, IncomingSnapshot incomingSnapshot)
+            implements Role {}
 
     /**
      * @param term the term in which the member would be the leader

@@ -25,7 +25,8 @@ class Rules {
      * only one of a majority that had an entry, so its vote counts only if no voter at all has a longer log.
      */
     boolean isElected(Members members, Predicate<Member> granted, Predicate<Member> isIncomplete) {
-        return members.isMajority(granted.and(isIncomplete.negate())) || members.voters().stream().allMatch(granted);
+        return members.isMajority(granted.and(isIncomplete.negate()))
+                || members.voters().stream().allMatch(granted);
     }
 
     /** A log that has lost a membership change which this member once had may count the wrong voters. */
@@ -51,7 +52,8 @@ class Rules {
         Message.AckState ackState = request.ackState();
         long end = request.batch().lastIndex();
         // A leader of an earlier release sends only its commit index.
-        return ackState == null ? end >= request.leaderCommit() && log.term(request.leaderCommit()) == request.term()
+        return ackState == null
+                ? end >= request.leaderCommit() && log.term(request.leaderCommit()) == request.term()
                 : ackState.repairId() == repairId && end >= ackState.repairEndIndex();
     }
 

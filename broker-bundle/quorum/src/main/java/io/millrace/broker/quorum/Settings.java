@@ -11,7 +11,13 @@ package io.millrace.broker.quorum;
  * @param snapshotThreshold a snapshot is taken when the log since the last one exceeds this and that snapshot's size
  * @param retainedBytes how much of the log before a snapshot is retained for members that lag slightly
  */
-record Settings(int heartbeatInterval, int minElectionTimeout, int maxElectionTimeout, int chunkSize, int snapshotThreshold, int retainedBytes) {
+record Settings(
+        int heartbeatInterval,
+        int minElectionTimeout,
+        int maxElectionTimeout,
+        int chunkSize,
+        int snapshotThreshold,
+        int retainedBytes) {
 
     static final Settings DEFAULT = new Settings(100, 300, 600, 1 << 20, 1 << 20, 1 << 18);
     static final int MAX_ENTRY_BYTES = 16 << 20;

@@ -21,16 +21,16 @@ import org.apache.kafka.common.Uuid;
  */
 final class Store implements AutoCloseable {
 
-    static final String REPAIR_HINT = "if the other nodes are running, run 'millrace cluster recover --rejoin' and start this one with --join; otherwise restore it from a backup";
+    static final String REPAIR_HINT =
+            "if the other nodes are running, run 'millrace cluster recover --rejoin' and start this one with --join;"
+                    + " otherwise restore it from a backup";
     private static final String INCOMPLETE = "incomplete";
     private static final byte VERSION = 1;
 
-    private record BallotFile(Member self, ElectionState electionState) {
-    }
+    private record BallotFile(Member self, ElectionState electionState) {}
 
     /** The content of a directory. */
-    record Content(Member self, ElectionState electionState, Snapshot snapshot, LogFile.Content log) {
-    }
+    record Content(Member self, ElectionState electionState, Snapshot snapshot, LogFile.Content log) {}
 
     private final Path directory;
     private final Member self;
@@ -40,7 +40,14 @@ final class Store implements AutoCloseable {
     private final EntryBatch entries;
     private LogFile log;
 
-    private Store(Path directory, Member self, ElectionState electionState, Snapshot snapshot, EntryBatch entries, LogFile log, FileOpener opener) {
+    private Store(
+            Path directory,
+            Member self,
+            ElectionState electionState,
+            Snapshot snapshot,
+            EntryBatch entries,
+            LogFile log,
+            FileOpener opener) {
         this.directory = directory;
         this.self = self;
         this.electionState = electionState;
@@ -54,11 +61,20 @@ final class Store implements AutoCloseable {
     static Store create(Path directory, Member self, Snapshot first, FileOpener opener) throws IOException {
         Files.createDirectories(directory);
         if (owner(directory).isPresent()) {
-            throw new IOException(directory + " already contains a metadata log; open it, or delete the directory if other members have all its entries");
+            throw new IOException(directory
+                    + " already contains a metadata log; open it, or delete the directory if other members"
+                    + " have all its entries");
         }
         write(directory, first);
         EntryBatch empty = new EntryBatch(first.index(), first.term(), List.of());
-        Store store = new Store(directory, self, new ElectionState(first.term(), null), first, empty, newLog(directory, empty, opener), opener);
+        Store store = new Store(
+                directory,
+                self,
+                new ElectionState(first.term(), null),
+                first,
+                empty,
+                newLog(directory, empty, opener),
+                opener);
         store.write(store.electionState);
         return store;
     }
@@ -69,20 +85,23 @@ final class Store implements AutoCloseable {
         DurableFile.syncFolder(directory);
         Content stored = read(directory);
         if (!stored.self.id().equals(self.id()) || stored.self.node() != self.node()) {
-            throw new IOException(directory + " contains the metadata log of " + stored.self + ", not of " + self + "; check the node's directory settings");
+            throw new IOException(directory + " contains the metadata log of " + stored.self + ", not of " + self
+                    + "; check the node's directory settings");
         }
         Path file = directory.resolve("log");
         LogFile.Content content = stored.log;
         // A write torn by a crash looks the same as an acknowledged write that the disk lost. Only a process whose own
         // write failed knows the difference.
-        ElectionState electionState = content.isIntact() || isSuspect ? stored.electionState : stored.electionState.withIncomplete(true);
+        ElectionState electionState =
+                content.isIntact() || isSuspect ? stored.electionState : stored.electionState.withIncomplete(true);
         if (!content.isIntact()) {
             markIncomplete(directory, electionState);
             LogFile.truncateTail(file, content.end());
         }
         // A killed process may not have synced the file, and this one will rely on what it has read.
         DurableFile.sync(file);
-        LogFile log = isSuspect ? newLog(directory, content.entries(), opener) : LogFile.open(file, content.marker(), opener);
+        LogFile log =
+                isSuspect ? newLog(directory, content.entries(), opener) : LogFile.open(file, content.marker(), opener);
         Store store = new Store(directory, self, electionState, stored.snapshot, content.entries(), log, opener);
         if (!stored.self.equals(self)) {
             store.write(electionState);
@@ -96,7 +115,8 @@ final class Store implements AutoCloseable {
         Snapshot snapshot = readSnapshot(directory);
         LogFile.Content log = LogFile.read(directory.resolve("log"));
         if (log.entries().prevLogIndex() > snapshot.index()) {
-            throw new IOException(directory.resolve("snapshot") + " is older than the log in the same directory; " + REPAIR_HINT);
+            throw new IOException(
+                    directory.resolve("snapshot") + " is older than the log in the same directory; " + REPAIR_HINT);
         }
         return new Content(stored.self, stored.electionState, snapshot, log);
     }
@@ -108,7 +128,8 @@ final class Store implements AutoCloseable {
     }
 
     private static LogFile newLog(Path directory, EntryBatch entries, FileOpener opener) throws IOException {
-        return LogFile.replace(directory.resolve("log"), entries, ThreadLocalRandom.current().nextLong(), opener);
+        return LogFile.replace(
+                directory.resolve("log"), entries, ThreadLocalRandom.current().nextLong(), opener);
     }
 
     /** Returns the member that owns the log; empty if there is no log. */
@@ -172,7 +193,13 @@ final class Store implements AutoCloseable {
             Uuid vote = Encoding.readId(in);
             // Earlier releases neither write nor read this field.
             Position membership = in.hasRemaining() ? new Position(in.getLong(), in.getLong()) : Position.NONE;
-            return new BallotFile(self, new ElectionState(term, vote.equals(Uuid.ZERO_UUID) ? null : vote, Files.exists(directory.resolve(INCOMPLETE)), membership));
+            return new BallotFile(
+                    self,
+                    new ElectionState(
+                            term,
+                            vote.equals(Uuid.ZERO_UUID) ? null : vote,
+                            Files.exists(directory.resolve(INCOMPLETE)),
+                            membership));
         });
     }
 
@@ -187,7 +214,9 @@ final class Store implements AutoCloseable {
     }
 
     private static Snapshot readSnapshot(Path directory) throws IOException {
-        return read(directory.resolve("snapshot"), in -> new Snapshot(in.getLong(), in.getLong(), Members.read(in), Encoding.bytes(in)));
+        return read(
+                directory.resolve("snapshot"),
+                in -> new Snapshot(in.getLong(), in.getLong(), Members.read(in), Encoding.bytes(in)));
     }
 
     /** Reads a file that is replaced atomically, and so is never torn. */

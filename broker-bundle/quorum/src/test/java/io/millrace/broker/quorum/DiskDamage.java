@@ -15,6 +15,7 @@ final class DiskDamage {
     private final Map<SimulatedMember, SimulatedDisk> replaced = new HashMap<>();
     /** The leader's match index for the restored member. */
     private long acknowledged;
+
     private boolean isEnabled;
     private boolean isStopped;
 
@@ -54,8 +55,13 @@ final class DiskDamage {
     private void loseTail(SimulatedMember victim, int entries) {
         RaftLog log = victim.disk.log(cluster.rules);
         // The only voter waits for its learners for a limited time, so its lost entries may be lost permanently.
-        boolean isOnlyVoter = log.members().isVoter(victim.self.id()) && log.members().voters().size() == 1;
-        if (victim.raft() == null || victim.isWriting() || isOnlyVoter || !replaced.isEmpty() || !anotherVoterHasWholeLog(victim, log)) {
+        boolean isOnlyVoter = log.members().isVoter(victim.self.id())
+                && log.members().voters().size() == 1;
+        if (victim.raft() == null
+                || victim.isWriting()
+                || isOnlyVoter
+                || !replaced.isEmpty()
+                || !anotherVoterHasWholeLog(victim, log)) {
             return;
         }
         victim.crash(false);
@@ -65,17 +71,25 @@ final class DiskDamage {
     }
 
     private boolean anotherVoterHasWholeLog(SimulatedMember victim, RaftLog log) {
-        return cluster.members.stream().anyMatch(other -> other != victim && log.members().isVoter(other.self.id())
-                && !other.disk.electionState().isIncomplete()
-                && other.disk.log(cluster.rules).term(log.lastIndex()) == log.lastTerm());
+        return cluster.members.stream()
+                .anyMatch(other -> other != victim
+                        && log.members().isVoter(other.self.id())
+                        && !other.disk.electionState().isIncomplete()
+                        && other.disk.log(cluster.rules).term(log.lastIndex()) == log.lastTerm());
     }
 
     /** Restores a backup only when the leader can detect it. Otherwise it looks exactly like a lagging member. */
     void beforeDelivery(SimulatedMember member, Message message) {
         SimulatedDisk backup = backups.get(member);
-        if (isStopped || backup == null || member.raft() == null || member.isWriting() || !replaced.isEmpty()
-                || !(message instanceof Message.AppendEntriesRequest append) || append.term() != member.raft().term()
-                || cluster.random.nextInt(20) > 0 || append.ackState().matchIndex() <= backup.log(cluster.rules).lastIndex()
+        if (isStopped
+                || backup == null
+                || member.raft() == null
+                || member.isWriting()
+                || !replaced.isEmpty()
+                || !(message instanceof Message.AppendEntriesRequest append)
+                || append.term() != member.raft().term()
+                || cluster.random.nextInt(20) > 0
+                || append.ackState().matchIndex() <= backup.log(cluster.rules).lastIndex()
                 || !anotherVoterHasWholeLog(member, member.disk.log(cluster.rules))) {
             return;
         }
@@ -88,9 +102,11 @@ final class DiskDamage {
     }
 
     void afterWrite(SimulatedMember member) {
-        if (replaced.remove(member) != null && !member.disk.electionState().isIncomplete()
+        if (replaced.remove(member) != null
+                && !member.disk.electionState().isIncomplete()
                 && member.disk.log(cluster.rules).lastIndex() < acknowledged) {
-            throw new RaftInvariants.Violation("%s is a full voter without entry %d, which it had", member, acknowledged);
+            throw new RaftInvariants.Violation(
+                    "%s is a full voter without entry %d, which it had", member, acknowledged);
         }
     }
 

@@ -19,16 +19,25 @@ class EarlierReleaseTest {
     private static final Member OTHER = new Member(2, new Uuid(0, 2), "two:1", true);
     private static final Member THIRD = new Member(3, new Uuid(0, 3), "three:1", true);
 
-    private final Raft raft = new Raft(SELF, Settings.DEFAULT, new Rules(), new Random(1),
+    private final Raft raft = new Raft(
+            SELF,
+            Settings.DEFAULT,
+            new Rules(),
+            new Random(1),
             new ElectionState(1, null).withIncomplete(true),
-            new RaftLog(new Snapshot(1, 1, new Members(List.of(SELF, OTHER, THIRD)), new byte[0]),
-                    new EntryBatch(1, 1, List.of()), new Rules()),
-            0, Map.of(), 0);
+            new RaftLog(
+                    new Snapshot(1, 1, new Members(List.of(SELF, OTHER, THIRD)), new byte[0]),
+                    new EntryBatch(1, 1, List.of()),
+                    new Rules()),
+            0,
+            Map.of(),
+            0);
 
     /** Returns the message as sent by a release that does not write the last bytes. */
     private static Message without(int lastBytes, Message message) {
         byte[] frame = MessageCodec.encode(new Packet(SELF.id(), OTHER, message));
-        return MessageCodec.decode(Frame.of(Arrays.copyOfRange(frame, Frame.HEADER_SIZE, frame.length - lastBytes)).array())
+        return MessageCodec.decode(Frame.of(Arrays.copyOfRange(frame, Frame.HEADER_SIZE, frame.length - lastBytes))
+                        .array())
                 .message();
     }
 
@@ -42,7 +51,8 @@ class EarlierReleaseTest {
     @Test
     void anIncompleteMemberDeniesItsVoteToACandidateOfAnEarlierRelease() {
         Message request = new Message.VoteRequest(2, Election.VOTE, 1, 1, CandidateLog.TRUSTED, 0);
-        assertThat(responseTo(without(1 + Long.BYTES, request))).isEqualTo(new Message.VoteResponse(2, Election.VOTE, false, true));
+        assertThat(responseTo(without(1 + Long.BYTES, request)))
+                .isEqualTo(new Message.VoteResponse(2, Election.VOTE, false, true));
         assertThat(responseTo(request)).isEqualTo(new Message.VoteResponse(2, Election.VOTE, true, true));
     }
 

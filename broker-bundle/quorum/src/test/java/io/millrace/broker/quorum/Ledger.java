@@ -36,7 +36,10 @@ final class Ledger implements StateMachine {
     public synchronized void restore(long upTo, byte[] snapshot) {
         index = upTo;
         restoreCount++;
-        lines = new ArrayList<>(snapshot.length == 0 ? List.of() : Arrays.asList(new String(snapshot, StandardCharsets.UTF_8).split("\n")));
+        lines = new ArrayList<>(
+                snapshot.length == 0
+                        ? List.of()
+                        : Arrays.asList(new String(snapshot, StandardCharsets.UTF_8).split("\n")));
     }
 
     @Override

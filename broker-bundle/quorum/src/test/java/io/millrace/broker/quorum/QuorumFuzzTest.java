@@ -42,20 +42,40 @@ public class QuorumFuzzTest {
     @Tag(Suite.SEARCH)
     void newLogsAndMessagesAreReadOrRejected() throws Exception {
         Random random = new Random(1);
-        Fuzzing.search(QuorumFuzzTest.class, Stream.concat(messages().stream().map(QuorumFuzzTest::asInput), Stream.generate(() -> {
-            byte[] input = new byte[2 + random.nextInt(30)];
-            random.nextBytes(input);
-            input[0] = 1;
-            return input;
-        }).limit(50)));
+        Fuzzing.search(
+                QuorumFuzzTest.class,
+                Stream.concat(
+                        messages().stream().map(QuorumFuzzTest::asInput),
+                        Stream.generate(() -> {
+                                    byte[] input = new byte[2 + random.nextInt(30)];
+                                    random.nextBytes(input);
+                                    input[0] = 1;
+                                    return input;
+                                })
+                                .limit(50)));
     }
 
     private static List<Message> messages() {
-        EntryBatch batch = new EntryBatch(4, 2, List.of(Entry.noOp(3), new Entry(3, Entry.Kind.DATA, new byte[3]), Entry.of(3, new Members(List.of(SELF)))));
-        return List.of(new Message.VoteRequest(1, Message.Election.PRE_VOTE, 2, 3, Message.CandidateLog.TRUSTED, 4), new Message.VoteResponse(1, Message.Election.VOTE, true, false),
-                new Message.AppendEntriesRequest(1, 2, batch, 3, new Message.AckState(4, 5, 6, Map.of(SELF.id(), 7L))), new Message.MissingEntries(1, batch), new Message.DemoteVoter(1),
-                new Message.AppendEntriesResponse(1, 2, true, 3, 4, 5), new Message.InstallSnapshotRequest(1, 2, 3, 4, new Members(List.of(SELF)), 5, 0, new byte[5]), new Message.InstallSnapshotResponse(1, 2, 3, 4),
-                new Message.TimeoutNow(1), new Message.Propose(new byte[20]), new Message.AddMember(SELF), new Message.RemoveMember(1));
+        EntryBatch batch = new EntryBatch(
+                4,
+                2,
+                List.of(
+                        Entry.noOp(3),
+                        new Entry(3, Entry.Kind.DATA, new byte[3]),
+                        Entry.of(3, new Members(List.of(SELF)))));
+        return List.of(
+                new Message.VoteRequest(1, Message.Election.PRE_VOTE, 2, 3, Message.CandidateLog.TRUSTED, 4),
+                new Message.VoteResponse(1, Message.Election.VOTE, true, false),
+                new Message.AppendEntriesRequest(1, 2, batch, 3, new Message.AckState(4, 5, 6, Map.of(SELF.id(), 7L))),
+                new Message.MissingEntries(1, batch),
+                new Message.DemoteVoter(1),
+                new Message.AppendEntriesResponse(1, 2, true, 3, 4, 5),
+                new Message.InstallSnapshotRequest(1, 2, 3, 4, new Members(List.of(SELF)), 5, 0, new byte[5]),
+                new Message.InstallSnapshotResponse(1, 2, 3, 4),
+                new Message.TimeoutNow(1),
+                new Message.Propose(new byte[20]),
+                new Message.AddMember(SELF),
+                new Message.RemoveMember(1));
     }
 
     private static byte[] asInput(Message message) {
@@ -68,10 +88,12 @@ public class QuorumFuzzTest {
     private static void prepare() throws IOException {
         if (directory == null) {
             directory = Fuzzing.folder().resolve("quorum");
-            try (Store store = Store.create(directory, SELF, new Snapshot(1, 1, new Members(List.of(SELF)), new byte[0]), FileChannel::open)) {
+            try (Store store = Store.create(
+                    directory, SELF, new Snapshot(1, 1, new Members(List.of(SELF)), new byte[0]), FileChannel::open)) {
                 for (int record = 0; record < RECORDS; record++) {
                     lastRecord = (int) Files.size(directory.resolve("log"));
-                    store.write(new Effects(null, null, new EntryBatch(1 + record, 1, List.of(entry(record))), List.of()));
+                    store.write(
+                            new Effects(null, null, new EntryBatch(1 + record, 1, List.of(entry(record))), List.of()));
                 }
             }
             intact = Files.readAllBytes(directory.resolve("log"));
@@ -97,13 +119,16 @@ public class QuorumFuzzTest {
             log = store.log(new Rules());
         } catch (IOException e) {
             assertThat(e.getMessage()).contains(file.toString());
-            assertThat(Files.readAllBytes(file)).as("a rejected file is not modified").isEqualTo(damaged);
+            assertThat(Files.readAllBytes(file))
+                    .as("a rejected file is not modified")
+                    .isEqualTo(damaged);
             return;
         }
         List<Byte> found = new ArrayList<>();
         for (long index = 2; index <= log.lastIndex(); index++) {
             found.add(log.entry(index).bytes()[0]);
-            assertThat(log.entry(index).bytes()).isEqualTo(entry((int) index - 2).bytes());
+            assertThat(log.entry(index).bytes())
+                    .isEqualTo(entry((int) index - 2).bytes());
         }
         int common = Arrays.mismatch(damaged, intact);
         if (common < 0 || common >= lastRecord) {
@@ -136,7 +161,10 @@ public class QuorumFuzzTest {
                 case 2 -> changed = Arrays.copyOf(changed, changed.length + input.below(100));
                 case 3 -> {
                     byte[] more = input.take(1 + input.below(40));
-                    changed = ByteBuffer.allocate(changed.length + more.length).put(changed).put(more).array();
+                    changed = ByteBuffer.allocate(changed.length + more.length)
+                            .put(changed)
+                            .put(more)
+                            .array();
                 }
                 default -> Arrays.fill(changed, at, Math.min(changed.length, at + 1 + input.below(64)), (byte) 0);
             }

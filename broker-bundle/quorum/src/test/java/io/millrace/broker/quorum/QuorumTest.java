@@ -37,6 +37,7 @@ class QuorumTest {
 
     @TempDir
     Path directory;
+
     private final Map<String, Quorum> byAddress = new ConcurrentHashMap<>();
     private final Map<Integer, Quorum> quorums = new ConcurrentHashMap<>();
     private final Map<Integer, Ledger> ledgers = new ConcurrentHashMap<>();
@@ -71,11 +72,19 @@ class QuorumTest {
         for (CompletableFuture<Boolean> each : proposed) {
             assertThat(each.get(30, TimeUnit.SECONDS)).isTrue();
         }
-        awaitUntil("every member has applied every entry", () -> ledgers.values().stream().allMatch(ledger -> ledger.lines().size() == 301));
+        awaitUntil(
+                "every member has applied every entry",
+                () -> ledgers.values().stream()
+                        .allMatch(ledger -> ledger.lines().size() == 301));
         assertThat(ledgers.get(2).lines()).isEqualTo(ledgers.get(1).lines());
         assertThat(ledgers.get(3).lines()).isEqualTo(ledgers.get(1).lines());
-        awaitUntil("the leader sees that all members have caught up", () -> quorums.get(leader()).progress().stream().allMatch(member -> member.lastIndex() == quorums.get(leader()).appliedIndex()));
-        assertThat(quorums.get(leader()).progress()).allMatch(member -> System.currentTimeMillis() - member.lastCaughtUp() < TIMEOUT.toMillis());
+        awaitUntil(
+                "the leader sees that all members have caught up",
+                () -> quorums.get(leader()).progress().stream()
+                        .allMatch(member ->
+                                member.lastIndex() == quorums.get(leader()).appliedIndex()));
+        assertThat(quorums.get(leader()).progress())
+                .allMatch(member -> System.currentTimeMillis() - member.lastCaughtUp() < TIMEOUT.toMillis());
     }
 
     @Test
@@ -92,9 +101,15 @@ class QuorumTest {
         open(dead);
 
         assertThat(propose(dead, "back")).isTrue();
-        awaitUntil("the other member has applied the entry", () -> ledgers.get(other).lines().contains("back"));
-        assertThat(ledgers.get(dead).lines()).hasSize(102).isEqualTo(ledgers.get(other).lines());
-        assertThat(ledgers.get(dead).restoreCount()).as("snapshots restored, including one from InstallSnapshot").isGreaterThan(1);
+        awaitUntil(
+                "the other member has applied the entry",
+                () -> ledgers.get(other).lines().contains("back"));
+        assertThat(ledgers.get(dead).lines())
+                .hasSize(102)
+                .isEqualTo(ledgers.get(other).lines());
+        assertThat(ledgers.get(dead).restoreCount())
+                .as("snapshots restored, including one from InstallSnapshot")
+                .isGreaterThan(1);
     }
 
     @Test
@@ -133,7 +148,10 @@ class QuorumTest {
         startThreeVoters();
         int former = leader();
         quorums.get(former).resign().get(30, TimeUnit.SECONDS);
-        awaitUntil("another member is the leader", () -> quorums.values().stream().allMatch(quorum -> quorum.leader().orElse(former) != former));
+        awaitUntil(
+                "another member is the leader",
+                () -> quorums.values().stream()
+                        .allMatch(quorum -> quorum.leader().orElse(former) != former));
         stop(former == 1 ? 2 : 1);
         propose(3, "after that");
     }
@@ -148,7 +166,8 @@ class QuorumTest {
         propose(other, "two are left");
         int last = (former + 1) % 3 + 1;
         quorums.get(other).removeMember(last).get(30, TimeUnit.SECONDS);
-        assertThatThrownBy(() -> quorums.get(other).removeMember(other).get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> quorums.get(other).removeMember(other).get(30, TimeUnit.SECONDS))
+                .hasCauseInstanceOf(IllegalArgumentException.class);
         propose(other, "one is left");
     }
 
@@ -158,7 +177,10 @@ class QuorumTest {
         stop(3);
         quorums.get(1).removeMember(3).get(30, TimeUnit.SECONDS);
         open(3);
-        awaitUntil("the member knows of its removal", () -> !quorums.get(3).members().isEmpty() && quorums.get(3).members().stream().noneMatch(member -> member.node() == 3));
+        awaitUntil(
+                "the member knows of its removal",
+                () -> !quorums.get(3).members().isEmpty()
+                        && quorums.get(3).members().stream().noneMatch(member -> member.node() == 3));
         propose(1, "undisturbed");
     }
 
@@ -169,7 +191,8 @@ class QuorumTest {
         Member moved = member(2, 2).withAddress("elsewhere:2");
         start(moved, Quorum.open(directory(2), moved, SETTINGS, FileChannel::open, ledger(2), this::send));
         assertThat(propose(2, "moved")).isTrue();
-        awaitUntil("the new address is in the log", () -> quorums.get(1).members().contains(moved));
+        awaitUntil(
+                "the new address is in the log", () -> quorums.get(1).members().contains(moved));
     }
 
     @Test
@@ -178,9 +201,15 @@ class QuorumTest {
         int survivor = leader();
         stop(survivor % 3 + 1);
         stop((survivor + 1) % 3 + 1);
-        assertThatThrownBy(() -> quorums.get(survivor).propose(bytes("alone"), Duration.ofMillis(50)).get(30, TimeUnit.SECONDS))
-                .isInstanceOf(ExecutionException.class).hasCauseInstanceOf(TimeoutException.class);
-        awaitUntil("the leader steps down", () -> quorums.get(survivor).leader().isEmpty() && !ledgers.get(survivor).isLeader());
+        assertThatThrownBy(() -> quorums.get(survivor)
+                        .propose(bytes("alone"), Duration.ofMillis(50))
+                        .get(30, TimeUnit.SECONDS))
+                .isInstanceOf(ExecutionException.class)
+                .hasCauseInstanceOf(TimeoutException.class);
+        awaitUntil(
+                "the leader steps down",
+                () -> quorums.get(survivor).leader().isEmpty()
+                        && !ledgers.get(survivor).isLeader());
         CompletableFuture<Boolean> open = quorums.get(survivor).propose(bytes("later"), TIMEOUT);
         quorums.get(survivor).close();
         assertThatThrownBy(() -> open.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(IllegalStateException.class);
@@ -216,18 +245,27 @@ class QuorumTest {
     @Test
     void aLeaderWhoseDiskHangsLosesItsLease() throws Exception {
         startThreeVoters();
-        Map<Integer, SmallDisk> disks = Map.of(1, new SmallDisk(1 << 20), 2, new SmallDisk(1 << 20), 3, new SmallDisk(1 << 20));
+        Map<Integer, SmallDisk> disks =
+                Map.of(1, new SmallDisk(1 << 20), 2, new SmallDisk(1 << 20), 3, new SmallDisk(1 << 20));
         disks.forEach((node, disk) -> {
             stop(node);
-            start(member(node, node), Quorum.open(directory(node), member(node, node), SETTINGS, disk, ledger(node), this::send));
+            start(
+                    member(node, node),
+                    Quorum.open(directory(node), member(node, node), SETTINGS, disk, ledger(node), this::send));
         });
         awaitUntil("a leader holds the lease", () -> quorums.values().stream().anyMatch(Quorum::isLeader));
         int former = leader();
         disks.get(former).sync = new CompletableFuture<>();
         CompletableFuture<Boolean> pending = quorums.get(former).propose(bytes("waits for the disk"), TIMEOUT);
         try {
-            awaitUntil("another member is the leader", () -> quorums.keySet().stream().anyMatch(node -> node != former && quorums.get(node).isLeader()));
-            awaitUntil("the former leader's lease has expired", () -> !quorums.get(former).isLeader());
+            awaitUntil(
+                    "another member is the leader",
+                    () -> quorums.keySet().stream()
+                            .anyMatch(
+                                    node -> node != former && quorums.get(node).isLeader()));
+            awaitUntil(
+                    "the former leader's lease has expired",
+                    () -> !quorums.get(former).isLeader());
             assertThat(pending).isNotDone();
         } finally {
             disks.get(former).sync.complete(null);
@@ -240,8 +278,11 @@ class QuorumTest {
         startThreeVoters();
         byte[] large = new byte[Settings.MAX_ENTRY_BYTES];
         large[0] = '!';
-        assertThat(quorums.get(leader() % 3 + 1).propose(large, TIMEOUT).get(30, TimeUnit.SECONDS)).isFalse();
-        assertThatThrownBy(() -> quorums.get(1).propose(new byte[Settings.MAX_ENTRY_BYTES + 1], TIMEOUT).get(30, TimeUnit.SECONDS))
+        assertThat(quorums.get(leader() % 3 + 1).propose(large, TIMEOUT).get(30, TimeUnit.SECONDS))
+                .isFalse();
+        assertThatThrownBy(() -> quorums.get(1)
+                        .propose(new byte[Settings.MAX_ENTRY_BYTES + 1], TIMEOUT)
+                        .get(30, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(IllegalArgumentException.class);
     }
 
@@ -261,16 +302,31 @@ class QuorumTest {
             join(member);
             quorums.get(node - 1).addMember(member).get(30, TimeUnit.SECONDS);
         }
-        awaitUntil("all members know the leader", () -> quorums.values().stream().allMatch(quorum -> quorum.leader().isPresent() && quorum.members().size() == 3));
+        awaitUntil(
+                "all members know the leader",
+                () -> quorums.values().stream()
+                        .allMatch(quorum ->
+                                quorum.leader().isPresent() && quorum.members().size() == 3));
     }
 
     private void bootstrap(String state) {
         Member self = member(1, 1);
-        start(self, Quorum.create(directory(1), self, Quorum.initialSnapshot(self, bytes(state)), SETTINGS, ledger(1), this::send));
+        start(
+                self,
+                Quorum.create(
+                        directory(1),
+                        self,
+                        Quorum.initialSnapshot(self, bytes(state)),
+                        SETTINGS,
+                        ledger(1),
+                        this::send));
     }
 
     private void join(Member member) {
-        start(member, Quorum.create(directory(member.node()), member, Snapshot.NONE, SETTINGS, ledger(member.node()), this::send));
+        start(
+                member,
+                Quorum.create(
+                        directory(member.node()), member, Snapshot.NONE, SETTINGS, ledger(member.node()), this::send));
     }
 
     private void open(int node) {
@@ -308,7 +364,9 @@ class QuorumTest {
     private int leader() {
         AtomicInteger leader = new AtomicInteger();
         awaitUntil("a leader is elected", () -> {
-            quorums.keySet().stream().filter(node -> ledgers.get(node).isLeader()).forEach(leader::set);
+            quorums.keySet().stream()
+                    .filter(node -> ledgers.get(node).isLeader())
+                    .forEach(leader::set);
             return leader.get() != 0;
         });
         return leader.get();
@@ -337,7 +395,9 @@ class QuorumTest {
     private static void awaitUntil(String description, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("timed out waiting until %s", description).isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("timed out waiting until %s", description)
+                    .isLessThan(deadline);
             LockSupport.parkNanos(100_000);
         }
     }

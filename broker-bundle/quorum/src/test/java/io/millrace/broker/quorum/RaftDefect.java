@@ -47,8 +47,16 @@ enum RaftDefect {
     LEASE_FROM_ARRIVAL;
 
     /** Defects that cause harm only when several faults occur in a particular order. */
-    static final Set<RaftDefect> RARE = EnumSet.of(SENT_BEFORE_FSYNC, LEARNERS_COUNT, CHANGES_OVERLAP, NO_FSYNC_HEARTBEATS, MEMBER_ID_REUSED,
-            TRUNCATION_NOT_MARKED, RESTORE_NOT_DETECTED, REPAIRED_TOO_EARLY, MEMBERS_FORGOTTEN);
+    static final Set<RaftDefect> RARE = EnumSet.of(
+            SENT_BEFORE_FSYNC,
+            LEARNERS_COUNT,
+            CHANGES_OVERLAP,
+            NO_FSYNC_HEARTBEATS,
+            MEMBER_ID_REUSED,
+            TRUNCATION_NOT_MARKED,
+            RESTORE_NOT_DETECTED,
+            REPAIRED_TOO_EARLY,
+            MEMBERS_FORGOTTEN);
 
     Rules rules() {
         RaftDefect defect = this;
@@ -65,7 +73,9 @@ enum RaftDefect {
 
             @Override
             boolean isElected(Members members, Predicate<Member> granted, Predicate<Member> isIncomplete) {
-                return defect == INCOMPLETE_NEVER_COUNT ? members.isMajority(granted.and(isIncomplete.negate())) : super.isElected(members, granted, isIncomplete);
+                return defect == INCOMPLETE_NEVER_COUNT
+                        ? members.isMajority(granted.and(isIncomplete.negate()))
+                        : super.isElected(members, granted, isIncomplete);
             }
 
             @Override
@@ -75,7 +85,9 @@ enum RaftDefect {
 
             @Override
             boolean hasLost(long acknowledged, long lastIndex) {
-                return defect != RESTORE_NOT_DETECTED && defect != MEMBER_ID_REUSED && super.hasLost(acknowledged, lastIndex);
+                return defect != RESTORE_NOT_DETECTED
+                        && defect != MEMBER_ID_REUSED
+                        && super.hasLost(acknowledged, lastIndex);
             }
 
             @Override
@@ -85,12 +97,16 @@ enum RaftDefect {
 
             @Override
             long matchIndexAfterRejection(long matchIndex, long possibleMatch) {
-                return defect == MATCH_INDEX_NEVER_RESET ? matchIndex : super.matchIndexAfterRejection(matchIndex, possibleMatch);
+                return defect == MATCH_INDEX_NEVER_RESET
+                        ? matchIndex
+                        : super.matchIndexAfterRejection(matchIndex, possibleMatch);
             }
 
             @Override
             long leaseEnd(long sentAt, long respondedAt, Settings settings) {
-                return defect == LEASE_FROM_ARRIVAL ? respondedAt + settings.maxElectionTimeout() : super.leaseEnd(sentAt, respondedAt, settings);
+                return defect == LEASE_FROM_ARRIVAL
+                        ? respondedAt + settings.maxElectionTimeout()
+                        : super.leaseEnd(sentAt, respondedAt, settings);
             }
 
             @Override
@@ -98,7 +114,11 @@ enum RaftDefect {
                 if (defect != LEARNERS_COUNT && defect != MINORITY_COMMITS) {
                     return super.majorityIndex(members, end);
                 }
-                long[] ends = members.all().stream().filter(member -> member.isVoter() || defect == LEARNERS_COUNT).mapToLong(end).sorted().toArray();
+                long[] ends = members.all().stream()
+                        .filter(member -> member.isVoter() || defect == LEARNERS_COUNT)
+                        .mapToLong(end)
+                        .sorted()
+                        .toArray();
                 return ends[Math.min(ends.length - 1, (ends.length - 1) / 2 + (defect == MINORITY_COMMITS ? 1 : 0))];
             }
 

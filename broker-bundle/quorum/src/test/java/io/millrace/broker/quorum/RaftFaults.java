@@ -16,6 +16,7 @@ final class RaftFaults {
     private final int leadersPercent;
     /** By node: true for a voter, false for a learner, absent for a node to remove. */
     private final Map<Integer, Boolean> desired = new HashMap<>();
+
     private long lastChange;
     private boolean isDiskLost;
     private boolean isStopped;
@@ -61,7 +62,9 @@ final class RaftFaults {
     }
 
     long delay() {
-        return !isStopped && cluster.random.nextInt(100) < delayPercent ? cluster.random.nextInt(1_000) : 1 + cluster.random.nextInt(5);
+        return !isStopped && cluster.random.nextInt(100) < delayPercent
+                ? cluster.random.nextInt(1_000)
+                : 1 + cluster.random.nextInt(5);
     }
 
     private SimulatedMember any() {
@@ -70,7 +73,12 @@ final class RaftFaults {
 
     private SimulatedMember victim() {
         boolean isLeader = cluster.random.nextInt(100) < leadersPercent;
-        return cluster.members.stream().filter(member -> isLeader && member.raft() != null && member.raft().asLeader().isPresent()).findAny().orElseGet(this::any);
+        return cluster.members.stream()
+                .filter(member -> isLeader
+                        && member.raft() != null
+                        && member.raft().asLeader().isPresent())
+                .findAny()
+                .orElseGet(this::any);
     }
 
     private void injectFault() {
@@ -122,10 +130,20 @@ final class RaftFaults {
 
     /** Loses at most one disk, and only when the other members suffice; Raft guarantees no more. */
     private void loseDisk(SimulatedMember victim) {
-        Members all = cluster.members.getFirst().raft() == null ? Members.NONE : cluster.members.getFirst().raft().log().members();
+        Members all = cluster.members.getFirst().raft() == null
+                ? Members.NONE
+                : cluster.members.getFirst().raft().log().members();
         // A request to remove another member may still be in flight.
-        if (isDiskLost || cluster.damage.isEnabled() || cluster.now() < lastChange + 3_000 || all.voters().size() < 3 || !hasDesiredMembers() || cluster.members.stream().anyMatch(member -> member.raft() == null
-                || !member.raft().log().members().equals(all) || member.raft().commitIndex() < member.raft().log().membersIndex())) {
+        if (isDiskLost
+                || cluster.damage.isEnabled()
+                || cluster.now() < lastChange + 3_000
+                || all.voters().size() < 3
+                || !hasDesiredMembers()
+                || cluster.members.stream()
+                        .anyMatch(member -> member.raft() == null
+                                || !member.raft().log().members().equals(all)
+                                || member.raft().commitIndex()
+                                        < member.raft().log().membersIndex())) {
             return;
         }
         isDiskLost = true;
@@ -134,7 +152,8 @@ final class RaftFaults {
         Member next = cluster.defect == RaftDefect.MEMBER_ID_REUSED ? victim.self : cluster.member(node);
         cluster.trace(victim, "has lost its disk");
         cluster.members.set(node, new SimulatedMember(next, cluster, new SimulatedDisk()));
-        cluster.schedule(cluster.random.nextInt(500), () -> cluster.members.get(node).start());
+        cluster.schedule(
+                cluster.random.nextInt(500), () -> cluster.members.get(node).start());
     }
 
     private void requestDesiredMembers() {
@@ -157,11 +176,16 @@ final class RaftFaults {
 
     /** Returns whether a leader has the desired configuration. */
     boolean hasDesiredMembers() {
-        return cluster.members.stream().filter(member -> member.raft() != null && member.raft().asLeader().isPresent())
+        return cluster.members.stream()
+                .filter(member ->
+                        member.raft() != null && member.raft().asLeader().isPresent())
                 .anyMatch(leader -> cluster.members.stream().allMatch(member -> {
                     Boolean isVoter = desired.get(member.self.node());
                     Members members = leader.raft().log().members();
-                    return isVoter == null ? !members.containsNode(member.self.node()) : members.satisfies(member.self.withVoter(isVoter)) && members.isVoter(member.self.id()) == isVoter;
+                    return isVoter == null
+                            ? !members.containsNode(member.self.node())
+                            : members.satisfies(member.self.withVoter(isVoter))
+                                    && members.isVoter(member.self.id()) == isVoter;
                 }));
     }
 }

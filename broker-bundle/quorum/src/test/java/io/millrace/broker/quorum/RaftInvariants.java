@@ -18,24 +18,25 @@ final class RaftInvariants {
         }
     }
 
-    private record Voted(Uuid voter, long term) {
-    }
+    private record Voted(Uuid voter, long term) {}
 
     /** @param term the term of the leader that committed it */
-    private record Committed(Entry entry, long term) {
-    }
+    private record Committed(Entry entry, long term) {}
 
     private final Map<Long, Uuid> leaders = new HashMap<>();
     private final Map<Voted, Uuid> votes = new HashMap<>();
     /** Indexed by log index. Entry 1 is in the bootstrap snapshot. */
     private final List<Committed> history = new ArrayList<>(Arrays.asList(null, null));
+
     private final Map<Long, Long> states = new HashMap<>();
     /** The last checked index per process, so that everything is checked again after a restart. */
     private final Map<Raft, Long> checked = new HashMap<>();
 
     /** Checks a message as it is sent, because other members rely on it from then on. */
     void onSend(Member from, Member to, Message message) {
-        if (message instanceof Message.VoteResponse vote && vote.isGranted() && vote.election() != Message.Election.PRE_VOTE) {
+        if (message instanceof Message.VoteResponse vote
+                && vote.isGranted()
+                && vote.election() != Message.Election.PRE_VOTE) {
             checkOneVotePerTerm(from.id(), vote.term(), to.id());
         } else if (message instanceof Message.VoteRequest request && request.election() != Message.Election.PRE_VOTE) {
             checkOneVotePerTerm(from.id(), request.term(), from.id());
@@ -59,7 +60,9 @@ final class RaftInvariants {
     void checkNoLeaseOutlivesItsTerm(SimulatedMember member, List<SimulatedMember> all) {
         if (member.raft().asLeader().isPresent()) {
             for (SimulatedMember former : all) {
-                if (former.raft() != null && former.raft().term() < member.raft().term() && former.hasLease()) {
+                if (former.raft() != null
+                        && former.raft().term() < member.raft().term()
+                        && former.hasLease()) {
                     throw new Violation("%s still has a lease while %s leads", former, member);
                 }
             }
@@ -77,7 +80,8 @@ final class RaftInvariants {
         RaftLog log = leader.raft().log();
         for (long index = committed(); index > log.snapshot().index(); index--) {
             Committed committed = history.get((int) index);
-            if (committed.term() < leader.raft().term() && log.term(index) != committed.entry().term()) {
+            if (committed.term() < leader.raft().term()
+                    && log.term(index) != committed.entry().term()) {
                 throw new Violation("%s is the leader but lacks committed entry %d", leader, index);
             }
         }

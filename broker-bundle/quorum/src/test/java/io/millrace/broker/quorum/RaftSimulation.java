@@ -17,6 +17,7 @@ final class RaftSimulation {
     private static final int CHUNK_SIZE = 100;
     /** With slow disks each chunk takes as long as a write, so followers catch up only if chunks are large. */
     private static final int SLOW_DISK_CHUNK_SIZE = 10_000;
+
     private static final long FAULT_PHASE_MS = 10_000;
     private static final long RECOVERY_MS = 20_000;
     /**
@@ -24,10 +25,10 @@ final class RaftSimulation {
      * the simulation would otherwise run out of memory.
      */
     private static final int MAX_QUEUED_EVENTS = 50_000;
+
     private static final long STATE = 7;
 
-    private record Event(long time, long number, Runnable action) {
-    }
+    private record Event(long time, long number, Runnable action) {}
 
     final Settings settings;
     final Random random;
@@ -36,12 +37,13 @@ final class RaftSimulation {
     final RaftInvariants invariants = new RaftInvariants();
     final List<SimulatedMember> members = new ArrayList<>();
     final DiskDamage damage = new DiskDamage(this);
-    private final PriorityQueue<Event> queue = new PriorityQueue<>((one, other) -> one.time != other.time ? Long.compare(one.time, other.time)
-            : Long.compare(one.number, other.number));
+    private final PriorityQueue<Event> queue = new PriorityQueue<>((one, other) ->
+            one.time != other.time ? Long.compare(one.time, other.time) : Long.compare(one.number, other.number));
     private final List<String> trace;
     private final RaftFaults faults;
     /** The write time of disks that are always slow, such as busy ones; 0 for disks that are rarely slow. */
     private final int slowestWrite;
+
     private long now;
     private long events;
     private long proposals;
@@ -55,7 +57,11 @@ final class RaftSimulation {
         this.slowestWrite = random.nextInt(10) == 0 ? 300 + random.nextInt(700) : 0;
         this.settings = new Settings(100, 300, 600, slowestWrite > 0 ? SLOW_DISK_CHUNK_SIZE : CHUNK_SIZE, 400, 200);
         Member firstVoter = member(0);
-        Snapshot initial = new Snapshot(1, 1, new Members(List.of(firstVoter)), new ProposalResults(0).prependTo(SimulatedMember.snapshot(STATE)));
+        Snapshot initial = new Snapshot(
+                1,
+                1,
+                new Members(List.of(firstVoter)),
+                new ProposalResults(0).prependTo(SimulatedMember.snapshot(STATE)));
         invariants.onApplied(null, 1, STATE);
         members.add(new SimulatedMember(firstVoter, this, SimulatedDisk.bootstrapped(initial)));
         for (int node = 1; node < nodes; node++) {
@@ -88,7 +94,9 @@ final class RaftSimulation {
         runUntil(faults::hasDesiredMembers, "the desired configuration is reached");
         members.forEach(member -> member.propose(++proposals));
         runUntil(() -> members.stream().allMatch(SimulatedMember::isIdle), "all proposals are applied");
-        runUntil(() -> members.stream().allMatch(member -> member.applied() == invariants.committed()), "all members have applied all committed entries");
+        runUntil(
+                () -> members.stream().allMatch(member -> member.applied() == invariants.committed()),
+                "all members have applied all committed entries");
         runUntil(() -> members.stream().noneMatch(member -> member.raft().isIncomplete()), "no member is incomplete");
     }
 
@@ -104,7 +112,8 @@ final class RaftSimulation {
         long deadline = now + limit;
         while (!reached.getAsBoolean()) {
             if (now > deadline) {
-                throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, description, members);
+                throw new Violation(
+                        "timed out after %d ms without faults, waiting until %s: %s", limit, description, members);
             }
             next();
         }
@@ -122,7 +131,9 @@ final class RaftSimulation {
 
     /** Returns the duration of a write. */
     long writeDuration() {
-        return slowestWrite > 0 ? slowestWrite / 4 + random.nextInt(slowestWrite) : random.nextInt(8) == 0 ? random.nextInt(100) : 1;
+        return slowestWrite > 0
+                ? slowestWrite / 4 + random.nextInt(slowestWrite)
+                : random.nextInt(8) == 0 ? random.nextInt(100) : 1;
     }
 
     void schedule(long millis, Runnable action) {
@@ -153,7 +164,8 @@ final class RaftSimulation {
     void trace(SimulatedMember member, String format, Object... values) {
         if (trace != null) {
             // Remove the identity hash codes of arrays, which differ between runs.
-            trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(format, values)).replaceAll("\\[B@\\w+", "..."));
+            trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(format, values))
+                    .replaceAll("\\[B@\\w+", "..."));
         }
     }
 }

@@ -27,16 +27,29 @@ class RaftSimulationTest {
 
     @Test
     void safetyHoldsUnderFaultsAndTheClusterRecovers() {
-        LongStream.range(first, first + SEEDS).parallel().filter(seed -> RaftSimulation.simulate(seed, RaftDefect.NONE, null).isPresent()).findFirst().ifPresent(seed -> {
-            List<String> events = new ArrayList<>();
-            Optional<RuntimeException> violation = RaftSimulation.simulate(seed, RaftDefect.NONE, events);
-            assertThat(violation).as("seed %d, after %s", seed, String.join("\n", events.subList(Math.max(0, events.size() - LAST_EVENTS), events.size()))).isEmpty();
-        });
+        LongStream.range(first, first + SEEDS)
+                .parallel()
+                .filter(seed ->
+                        RaftSimulation.simulate(seed, RaftDefect.NONE, null).isPresent())
+                .findFirst()
+                .ifPresent(seed -> {
+                    List<String> events = new ArrayList<>();
+                    Optional<RuntimeException> violation = RaftSimulation.simulate(seed, RaftDefect.NONE, events);
+                    assertThat(violation)
+                            .as(
+                                    "seed %d, after %s",
+                                    seed,
+                                    String.join(
+                                            "\n",
+                                            events.subList(Math.max(0, events.size() - LAST_EVENTS), events.size())))
+                            .isEmpty();
+                });
     }
 
     @Test
     void installSnapshotDoesNotRestartWhileAMemberWaitsForItsDisk() {
-        assertThat(RaftSimulation.simulate(3076478723833L, RaftDefect.NONE, null)).isEmpty();
+        assertThat(RaftSimulation.simulate(3076478723833L, RaftDefect.NONE, null))
+                .isEmpty();
     }
 
     /**
@@ -48,7 +61,11 @@ class RaftSimulationTest {
     @Tag(Suite.SEARCH)
     void everyDefectIsFound(RaftDefect defect) {
         int within = RaftDefect.RARE.contains(defect) ? 10_000 : 1_000;
-        assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> RaftSimulation.simulate(seed, defect, null).isPresent())).isTrue();
+        assertThat(LongStream.range(0, within)
+                        .parallel()
+                        .anyMatch(seed ->
+                                RaftSimulation.simulate(seed, defect, null).isPresent()))
+                .isTrue();
     }
 
     @Test

@@ -39,7 +39,8 @@ final class SimulatedDisk {
 
     /** Simulates a power loss during a write: only a prefix of the write survives. */
     void tear(Effects effects, Random random, boolean isTailLeft) {
-        int entries = effects.entries() == null ? 0 : effects.entries().entries().size();
+        int entries =
+                effects.entries() == null ? 0 : effects.entries().entries().size();
         int steps = random.nextInt(4 + entries);
         write(effects, steps);
         if (isTailLeft && effects.snapshot() == null && steps > 2 && steps - 3 < entries) {
@@ -58,8 +59,11 @@ final class SimulatedDisk {
                 log = effects.entries();
             }
         } else if (steps > 2 && effects.entries() != null) {
-            List<Entry> all = new ArrayList<>(log.entries().subList(0, (int) (effects.entries().prevLogIndex() - log.prevLogIndex())));
-            all.addAll(effects.entries().entries().subList(0, Math.min(steps - 3, effects.entries().entries().size())));
+            List<Entry> all = new ArrayList<>(
+                    log.entries().subList(0, (int) (effects.entries().prevLogIndex() - log.prevLogIndex())));
+            all.addAll(effects.entries()
+                    .entries()
+                    .subList(0, Math.min(steps - 3, effects.entries().entries().size())));
             log = new EntryBatch(log.prevLogIndex(), log.prevLogTerm(), all);
         }
     }
@@ -84,7 +88,10 @@ final class SimulatedDisk {
      * @param isDetectable whether a damaged record remains, as after a flipped bit
      */
     void loseTail(int entries, boolean isDetectable) {
-        log = new EntryBatch(log.prevLogIndex(), log.prevLogTerm(), log.entries().subList(0, Math.max(0, log.entries().size() - entries)));
+        log = new EntryBatch(
+                log.prevLogIndex(),
+                log.prevLogTerm(),
+                log.entries().subList(0, Math.max(0, log.entries().size() - entries)));
         electionState = electionState.withIncomplete(electionState.isIncomplete() || isDetectable);
     }
 

@@ -55,9 +55,23 @@ final class SimulatedMember {
             applied = log.snapshot().index();
             state = state(log.snapshot());
         }
-        raft = new Raft(self, cluster.settings, cluster.rules, cluster.random, disk.electionState(), log, applied, disk.acknowledged, cluster.now());
+        raft = new Raft(
+                self,
+                cluster.settings,
+                cluster.rules,
+                cluster.random,
+                disk.electionState(),
+                log,
+                applied,
+                disk.acknowledged,
+                cluster.now());
         wakeAt = Long.MAX_VALUE;
-        cluster.trace(this, "starts with term %d, log %d to %d", raft.term(), log.snapshot().index(), log.lastIndex());
+        cluster.trace(
+                this,
+                "starts with term %d, log %d to %d",
+                raft.term(),
+                log.snapshot().index(),
+                log.lastIndex());
         schedule(0, this::step);
     }
 
@@ -103,7 +117,15 @@ final class SimulatedMember {
     }
 
     boolean hasLease() {
-        return raft != null && lastContact.hasLease(new View(OptionalInt.empty(), raft.term(), raft.asLeader().isPresent(), raft.log().members().all(), List.of()), cluster.now());
+        return raft != null
+                && lastContact.hasLease(
+                        new View(
+                                OptionalInt.empty(),
+                                raft.term(),
+                                raft.asLeader().isPresent(),
+                                raft.log().members().all(),
+                                List.of()),
+                        cluster.now());
     }
 
     boolean isIdle() {
@@ -112,8 +134,12 @@ final class SimulatedMember {
 
     void propose(long id) {
         if (raft != null) {
-            proposals.add(ByteBuffer.allocate(Long.BYTES + cluster.random.nextInt(30)).putLong(id).array(), new CompletableFuture<>());
-            enqueue(() -> { });
+            proposals.add(
+                    ByteBuffer.allocate(Long.BYTES + cluster.random.nextInt(30))
+                            .putLong(id)
+                            .array(),
+                    new CompletableFuture<>());
+            enqueue(() -> {});
         }
     }
 
@@ -135,7 +161,9 @@ final class SimulatedMember {
             lastContact.onReceive(from, message, cluster.now());
         }
         if (writing != null && cluster.now() >= pausedUntil && cluster.defect != RaftDefect.NO_FSYNC_HEARTBEATS) {
-            fsyncHeartbeats.respond(from, message, cluster.now()).ifPresent(response -> cluster.send(this, new Envelope(from, response)));
+            fsyncHeartbeats
+                    .respond(from, message, cluster.now())
+                    .ifPresent(response -> cluster.send(this, new Envelope(from, response)));
         }
         enqueue(() -> {
             cluster.trace(this, "receives from %d: %s", from.node(), message);
@@ -167,7 +195,9 @@ final class SimulatedMember {
             inbox.remove().run();
         }
         raft.tick(cluster.now());
-        raft.leader().ifPresent(leader -> proposals.sendDue(proposal -> sendToLeader(leader, proposal), raft.term(), leader.equals(self), cluster.now()));
+        raft.leader()
+                .ifPresent(leader -> proposals.sendDue(
+                        proposal -> sendToLeader(leader, proposal), raft.term(), leader.equals(self), cluster.now()));
         Effects effects = raft.effects(cluster.now());
         effects.messages().forEach(envelope -> lastContact.beforeSend(envelope.message()));
         cluster.invariants.afterStep(this);
@@ -204,7 +234,12 @@ final class SimulatedMember {
             schedule(cluster.settings.heartbeatInterval(), () -> {
                 if (writing != null && fsyncHeartbeats == current) {
                     if (cluster.now() >= pausedUntil) {
-                        current.heartbeats().forEach(heartbeat -> cluster.send(this, new Envelope(heartbeat.to(), FsyncHeartbeats.stamp(heartbeat.message(), cluster.now()))));
+                        current.heartbeats()
+                                .forEach(heartbeat -> cluster.send(
+                                        this,
+                                        new Envelope(
+                                                heartbeat.to(),
+                                                FsyncHeartbeats.stamp(heartbeat.message(), cluster.now()))));
                     }
                     scheduleHeartbeats(current);
                 }
@@ -242,7 +277,8 @@ final class SimulatedMember {
             if (entry.kind() == Entry.Kind.DATA) {
                 ProposalId id = ProposalId.of(entry.bytes());
                 if (results.find(id) == null) {
-                    state = state * 31 + ByteBuffer.wrap(ProposalId.command(entry.bytes())).getLong();
+                    state = state * 31
+                            + ByteBuffer.wrap(ProposalId.command(entry.bytes())).getLong();
                 }
                 results.add(id, true);
                 proposals.onApplied(id, true);
@@ -266,8 +302,15 @@ final class SimulatedMember {
 
     @Override
     public String toString() {
-        return "node " + self.node() + (raft == null ? " (down)" : (raft.isIncomplete() ? " (incomplete," : " (") + "term " + raft.term() + ", applied " + applied + " of " + raft.log().lastIndex()
-                + ", leader " + raft.leader().map(Member::node).orElse(-1) + ", members " + raft.log().members().all().stream()
-                        .map(member -> member.node() + (member.isVoter() ? "" : "?")).toList() + ")");
+        return "node " + self.node()
+                + (raft == null
+                        ? " (down)"
+                        : (raft.isIncomplete() ? " (incomplete," : " (") + "term " + raft.term() + ", applied "
+                                + applied + " of " + raft.log().lastIndex()
+                                + ", leader " + raft.leader().map(Member::node).orElse(-1) + ", members "
+                                + raft.log().members().all().stream()
+                                        .map(member -> member.node() + (member.isVoter() ? "" : "?"))
+                                        .toList()
+                                + ")");
     }
 }

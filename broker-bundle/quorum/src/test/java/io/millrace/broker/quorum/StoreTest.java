@@ -24,6 +24,7 @@ class StoreTest {
 
     @TempDir
     Path directory;
+
     private Path file;
     private int lastRecord;
 
@@ -45,7 +46,9 @@ class StoreTest {
         for (int end = lastRecord; end < intact.length; end++) {
             Files.write(file, Arrays.copyOf(intact, end));
             try (Store store = open()) {
-                assertThat(store.log(new Rules()).lastIndex()).as("%d bytes truncated to %d", intact.length, end).isEqualTo(5);
+                assertThat(store.log(new Rules()).lastIndex())
+                        .as("%d bytes truncated to %d", intact.length, end)
+                        .isEqualTo(5);
                 store.write(entries(5, 1, 2));
             }
             assertThat(terms()).containsExactly(1, 1, 1, 1, 1, 2);
@@ -71,7 +74,10 @@ class StoreTest {
             byte[] damaged = intact.clone();
             damaged[at] ^= (byte) (1 << at % 8);
             Files.write(file, damaged);
-            assertThatThrownBy(this::open).as("a bit of byte %d", at).isInstanceOf(IOException.class).hasMessageContainingAll(file.toString(), "--join");
+            assertThatThrownBy(this::open)
+                    .as("a bit of byte %d", at)
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll(file.toString(), "--join");
             assertThat(Files.readAllBytes(file)).isEqualTo(damaged);
         }
     }
@@ -92,7 +98,11 @@ class StoreTest {
         open().close();
         try (Store store = open()) {
             assertThat(store.electionState().isIncomplete()).isTrue();
-            store.write(new Effects(store.electionState().withIncomplete(false).withMembership(new Position(1, 4)), null, null, List.of()));
+            store.write(new Effects(
+                    store.electionState().withIncomplete(false).withMembership(new Position(1, 4)),
+                    null,
+                    null,
+                    List.of()));
         }
         try (Store store = open()) {
             assertThat(store.electionState()).isEqualTo(new ElectionState(1, null, false, new Position(1, 4)));
@@ -164,10 +174,13 @@ class StoreTest {
 
     @Test
     void anotherMembersDirectoryAndADamagedSnapshotAreRejected() throws IOException {
-        assertThatThrownBy(() -> Store.open(directory, OTHER, false, FileChannel::open)).hasMessageContaining(OTHER.toString());
-        assertThatThrownBy(() -> Store.create(directory, SELF, INITIAL, FileChannel::open)).hasMessageContaining("already contains a metadata log");
+        assertThatThrownBy(() -> Store.open(directory, OTHER, false, FileChannel::open))
+                .hasMessageContaining(OTHER.toString());
+        assertThatThrownBy(() -> Store.create(directory, SELF, INITIAL, FileChannel::open))
+                .hasMessageContaining("already contains a metadata log");
         Files.write(directory.resolve("snapshot"), new byte[] {1}, StandardOpenOption.WRITE);
-        assertThatThrownBy(this::open).hasMessageContainingAll(directory.resolve("snapshot").toString(), "damaged");
+        assertThatThrownBy(this::open)
+                .hasMessageContainingAll(directory.resolve("snapshot").toString(), "damaged");
     }
 
     private Store open() throws IOException {
@@ -178,11 +191,17 @@ class StoreTest {
     private List<Integer> terms() throws IOException {
         try (Store store = open()) {
             RaftLog log = store.log(new Rules());
-            return LongStream.rangeClosed(log.snapshot().index(), log.lastIndex()).mapToObj(index -> (int) log.term(index)).toList();
+            return LongStream.rangeClosed(log.snapshot().index(), log.lastIndex())
+                    .mapToObj(index -> (int) log.term(index))
+                    .toList();
         }
     }
 
     private static Effects entries(long previous, long previousTerm, long term) {
-        return new Effects(null, null, new EntryBatch(previous, previousTerm, List.of(new Entry(term, Entry.Kind.DATA, new byte[20]))), List.of());
+        return new Effects(
+                null,
+                null,
+                new EntryBatch(previous, previousTerm, List.of(new Entry(term, Entry.Kind.DATA, new byte[20]))),
+                List.of());
     }
 }

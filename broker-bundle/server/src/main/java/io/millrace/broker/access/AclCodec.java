@@ -14,21 +14,33 @@ public final class AclCodec {
     private static final String SEPARATOR = " ";
     private static final int PARTS = 7;
 
-    private AclCodec() {
-    }
+    private AclCodec() {}
 
     public static String encode(AclBinding acl) {
         ResourcePattern resource = acl.pattern();
         AccessControlEntry entry = acl.entry();
         // Only the principal and the resource name can contain spaces, so the principal's length precedes them.
-        return String.join(SEPARATOR, resource.resourceType().name(), resource.patternType().name(), entry.permissionType().name(), entry.operation().name(),
-                entry.host(), Integer.toString(entry.principal().length()), entry.principal() + resource.name());
+        return String.join(
+                SEPARATOR,
+                resource.resourceType().name(),
+                resource.patternType().name(),
+                entry.permissionType().name(),
+                entry.operation().name(),
+                entry.host(),
+                Integer.toString(entry.principal().length()),
+                entry.principal() + resource.name());
     }
 
     static AclBinding decode(String text) {
         String[] parts = text.split(SEPARATOR, PARTS);
         int length = Integer.parseInt(parts[5]);
-        return new AclBinding(new ResourcePattern(ResourceType.valueOf(parts[0]), parts[6].substring(length), PatternType.valueOf(parts[1])),
-                new AccessControlEntry(parts[6].substring(0, length), parts[4], AclOperation.valueOf(parts[3]), AclPermissionType.valueOf(parts[2])));
+        return new AclBinding(
+                new ResourcePattern(
+                        ResourceType.valueOf(parts[0]), parts[6].substring(length), PatternType.valueOf(parts[1])),
+                new AccessControlEntry(
+                        parts[6].substring(0, length),
+                        parts[4],
+                        AclOperation.valueOf(parts[3]),
+                        AclPermissionType.valueOf(parts[2])));
     }
 }

@@ -35,12 +35,16 @@ public final class AclIndex {
     public static final AclIndex NONE = new AclIndex(List.of());
     private static final String ANY = "*";
     private static final String WILDCARD_PRINCIPAL = "User:*";
-    private static final Set<AclOperation> IMPLIES_DESCRIBE = EnumSet.of(AclOperation.DESCRIBE, AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE,
-            AclOperation.ALTER);
-    private static final Set<AclOperation> IMPLIES_DESCRIBE_CONFIGS = EnumSet.of(AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
+    private static final Set<AclOperation> IMPLIES_DESCRIBE = EnumSet.of(
+            AclOperation.DESCRIBE, AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE, AclOperation.ALTER);
+    private static final Set<AclOperation> IMPLIES_DESCRIBE_CONFIGS =
+            EnumSet.of(AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
 
     /** The ACLs of one resource type, by literal name and by prefix. */
-    private record TypeIndex(Map<String, List<AccessControlEntry>> literal, Map<String, List<AccessControlEntry>> prefixed, TreeSet<Integer> prefixLengths) {
+    private record TypeIndex(
+            Map<String, List<AccessControlEntry>> literal,
+            Map<String, List<AccessControlEntry>> prefixed,
+            TreeSet<Integer> prefixLengths) {
 
         TypeIndex() {
             this(new HashMap<>(), new HashMap<>(), new TreeSet<>());
@@ -48,7 +52,9 @@ public final class AclIndex {
 
         void add(AclBinding acl) {
             boolean isPrefix = acl.pattern().patternType() == PatternType.PREFIXED;
-            (isPrefix ? prefixed : literal).computeIfAbsent(acl.pattern().name(), _ -> new ArrayList<>()).add(acl.entry());
+            (isPrefix ? prefixed : literal)
+                    .computeIfAbsent(acl.pattern().name(), _ -> new ArrayList<>())
+                    .add(acl.entry());
             if (isPrefix) {
                 prefixLengths.add(acl.pattern().name().length());
             }
@@ -73,8 +79,11 @@ public final class AclIndex {
 
     public AclIndex(Collection<AclBinding> acls) {
         this.all = List.copyOf(acls);
-        all.forEach(acl -> byType.computeIfAbsent(acl.pattern().resourceType(), _ -> new TypeIndex()).add(acl));
-        all.stream().map(AclBinding::entry).filter(acl -> !acl.host().equals(HostPatterns.ANY))
+        all.forEach(acl -> byType.computeIfAbsent(acl.pattern().resourceType(), _ -> new TypeIndex())
+                .add(acl));
+        all.stream()
+                .map(AclBinding::entry)
+                .filter(acl -> !acl.host().equals(HostPatterns.ANY))
                 .forEach(acl -> limitedByHost.add(acl.principal()));
     }
 
@@ -105,14 +114,17 @@ public final class AclIndex {
     }
 
     private static boolean appliesTo(AccessControlEntry acl, String principal, String host) {
-        return (acl.principal().equals(principal) || acl.principal().equals(WILDCARD_PRINCIPAL)) && HostPatterns.matches(acl.host(), host);
+        return (acl.principal().equals(principal) || acl.principal().equals(WILDCARD_PRINCIPAL))
+                && HostPatterns.matches(acl.host(), host);
     }
 
     /** Whether an ACL that names the principal itself, not {@code User:*}, allows the operation. Ignores DENY ACLs. */
     boolean allowsByPrincipal(String principal, String host, AclOperation operation, ResourceType type, String name) {
         TypeIndex acls = byType.get(type);
-        return acls != null && acls.matching(name).stream().flatMap(List::stream)
-                .anyMatch(acl -> acl.principal().equals(principal) && allows(acl, principal, host, operation));
+        return acls != null
+                && acls.matching(name).stream()
+                        .flatMap(List::stream)
+                        .anyMatch(acl -> acl.principal().equals(principal) && allows(acl, principal, host, operation));
     }
 
     /**
@@ -122,11 +134,14 @@ public final class AclIndex {
     boolean allowsByResource(String principal, String host, AclOperation operation, ResourceType type, String name) {
         TypeIndex acls = byType.get(type);
         return acls != null
-                && acls.literal.getOrDefault(name, List.of()).stream().anyMatch(acl -> allows(acl, principal, host, operation));
+                && acls.literal.getOrDefault(name, List.of()).stream()
+                        .anyMatch(acl -> allows(acl, principal, host, operation));
     }
 
     private static boolean allows(AccessControlEntry acl, String principal, String host, AclOperation operation) {
-        return acl.permissionType() == AclPermissionType.ALLOW && appliesTo(acl, principal, host) && covers(acl, operation);
+        return acl.permissionType() == AclPermissionType.ALLOW
+                && appliesTo(acl, principal, host)
+                && covers(acl, operation);
     }
 
     /** Whether an ACL that applies to the principal names a host. */
@@ -139,8 +154,10 @@ public final class AclIndex {
         if (acl.operation() == AclOperation.ALL || acl.operation() == operation) {
             return true;
         }
-        return acl.permissionType() == AclPermissionType.ALLOW && (operation == AclOperation.DESCRIBE && IMPLIES_DESCRIBE.contains(acl.operation())
-                || operation == AclOperation.DESCRIBE_CONFIGS && IMPLIES_DESCRIBE_CONFIGS.contains(acl.operation()));
+        return acl.permissionType() == AclPermissionType.ALLOW
+                && (operation == AclOperation.DESCRIBE && IMPLIES_DESCRIBE.contains(acl.operation())
+                        || operation == AclOperation.DESCRIBE_CONFIGS
+                                && IMPLIES_DESCRIBE_CONFIGS.contains(acl.operation()));
     }
 
     /**
@@ -151,7 +168,8 @@ public final class AclIndex {
         Set<ResourcePattern> allowed = new HashSet<>();
         Set<ResourcePattern> denied = new HashSet<>();
         for (AclBinding acl : all) {
-            boolean matches = acl.pattern().resourceType() == type && appliesTo(acl.entry(), principal, host)
+            boolean matches = acl.pattern().resourceType() == type
+                    && appliesTo(acl.entry(), principal, host)
                     && (acl.entry().operation() == operation || acl.entry().operation() == AclOperation.ALL);
             if (matches) {
                 (acl.entry().permissionType() == AclPermissionType.DENY ? denied : allowed).add(acl.pattern());
@@ -160,11 +178,16 @@ public final class AclIndex {
         if (denied.contains(new ResourcePattern(type, ANY, PatternType.LITERAL))) {
             return false;
         }
-        return allowed.stream().anyMatch(pattern -> pattern.patternType() == PatternType.LITERAL && pattern.name().equals(ANY) || !isDenied(pattern, denied));
+        return allowed.stream()
+                .anyMatch(pattern -> pattern.patternType() == PatternType.LITERAL
+                                && pattern.name().equals(ANY)
+                        || !isDenied(pattern, denied));
     }
 
     private static boolean isDenied(ResourcePattern allowed, Set<ResourcePattern> denied) {
-        return allowed.patternType() == PatternType.LITERAL && denied.contains(allowed) || denied.stream()
-                .anyMatch(pattern -> pattern.patternType() == PatternType.PREFIXED && allowed.name().startsWith(pattern.name()));
+        return allowed.patternType() == PatternType.LITERAL && denied.contains(allowed)
+                || denied.stream()
+                        .anyMatch(pattern -> pattern.patternType() == PatternType.PREFIXED
+                                && allowed.name().startsWith(pattern.name()));
     }
 }

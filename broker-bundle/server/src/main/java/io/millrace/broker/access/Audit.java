@@ -24,8 +24,13 @@ import org.slf4j.LoggerFactory;
 public final class Audit {
 
     private static final Logger LOG = LoggerFactory.getLogger("millrace.audit");
-    private static final Set<AclOperation> ROUTINE_OPERATIONS = EnumSet.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS,
-            AclOperation.IDEMPOTENT_WRITE, AclOperation.CLUSTER_ACTION);
+    private static final Set<AclOperation> ROUTINE_OPERATIONS = EnumSet.of(
+            AclOperation.READ,
+            AclOperation.WRITE,
+            AclOperation.DESCRIBE,
+            AclOperation.DESCRIBE_CONFIGS,
+            AclOperation.IDEMPOTENT_WRITE,
+            AclOperation.CLUSTER_ACTION);
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\p{Cf}\\p{Zl}\\p{Zp}]");
     private static final long REPEAT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_TRACKED_DENIALS = 10_000;
@@ -43,17 +48,26 @@ public final class Audit {
     };
 
     /** One audit log entry. */
-    public record Event(Instant time, boolean allowed, String principal, String host, String action, String detail) {
-    }
+    public record Event(Instant time, boolean allowed, String principal, String host, String action, String detail) {}
 
-    private Audit() {
-    }
+    private Audit() {}
 
-    public static void log(Caller caller, boolean allowed, AclOperation operation, ResourceType type, String resource, String request) {
+    public static void log(
+            Caller caller,
+            boolean allowed,
+            AclOperation operation,
+            ResourceType type,
+            String resource,
+            String request) {
         if (allowed && ROUTINE_OPERATIONS.contains(operation)) {
             return;
         }
-        log(caller.name(), caller.host(), allowed, displayName(operation) + " " + displayName(type) + " " + resource, request);
+        log(
+                caller.name(),
+                caller.host(),
+                allowed,
+                displayName(operation) + " " + displayName(type) + " " + resource,
+                request);
     }
 
     /**
@@ -63,9 +77,16 @@ public final class Audit {
      */
     public static void log(String principal, String host, boolean allowed, String action, String detail) {
         if (allowed || shouldLog(principal + "\n" + host + "\n" + action)) {
-            LOG.info("{} {} from {}: {} ({})", allowed ? "allowed" : "refused", sanitize(principal), host, sanitize(action), sanitize(detail));
+            LOG.info(
+                    "{} {} from {}: {} ({})",
+                    allowed ? "allowed" : "refused",
+                    sanitize(principal),
+                    host,
+                    sanitize(action),
+                    sanitize(detail));
             if (!LISTENERS.isEmpty()) {
-                Event event = new Event(Instant.now(), allowed, sanitize(principal), host, sanitize(action), sanitize(detail));
+                Event event = new Event(
+                        Instant.now(), allowed, sanitize(principal), host, sanitize(action), sanitize(detail));
                 LISTENERS.forEach(listener -> listener.accept(event));
             }
         }
@@ -104,7 +125,8 @@ public final class Audit {
 
     /** Truncates user-supplied text and replaces its control characters, so that it stays on one log line. */
     public static String sanitize(String text) {
-        return CONTROL.matcher(text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "...").replaceAll("?");
+        return CONTROL.matcher(text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "...")
+                .replaceAll("?");
     }
 
     /** Formats one of Kafka's enum constants as lower-case words. */

@@ -14,13 +14,13 @@ public final class Authorizer {
     public static final String KIND = "access-rule";
     /** Principal types of connectors and jobs. They may work with records unless an ACL denies it. */
     private static final Set<String> WORKERS = Set.of("Connector", "Job");
-    private static final Set<AclOperation> WORKER_CLUSTER_OPERATIONS = EnumSet.of(AclOperation.CREATE, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS,
-            AclOperation.IDEMPOTENT_WRITE);
+
+    private static final Set<AclOperation> WORKER_CLUSTER_OPERATIONS = EnumSet.of(
+            AclOperation.CREATE, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.IDEMPOTENT_WRITE);
     /** Principal type of the platform's own clients, such as those that store connector state. */
     private static final String PLATFORM = "Platform";
 
-    private record Cached(ClusterImage image, Set<String> encoded, AclIndex acls) {
-    }
+    private record Cached(ClusterImage image, Set<String> encoded, AclIndex acls) {}
 
     private final Supplier<ClusterImage> image;
     private final Set<String> superUsers;
@@ -43,7 +43,13 @@ public final class Authorizer {
         Cached last = cached;
         if (last.image != current) {
             Set<String> encoded = current.values().of(KIND).keySet();
-            last = new Cached(current, encoded, encoded.equals(last.encoded) ? last.acls : new AclIndex(encoded.stream().map(AclCodec::decode).toList()));
+            last = new Cached(
+                    current,
+                    encoded,
+                    encoded.equals(last.encoded)
+                            ? last.acls
+                            : new AclIndex(
+                                    encoded.stream().map(AclCodec::decode).toList()));
             cached = last;
         }
         return last.acls;
@@ -58,7 +64,11 @@ public final class Authorizer {
             return allowed;
         }
         return acls().allowsByResource(caller.name(), caller.host(), operation, type, name)
-                || allowsByAcls(caller, PlatformTopicPermissions.requiredClusterOperation(operation, name), ResourceType.CLUSTER, Caller.CLUSTER);
+                || allowsByAcls(
+                        caller,
+                        PlatformTopicPermissions.requiredClusterOperation(operation, name),
+                        ResourceType.CLUSTER,
+                        Caller.CLUSTER);
     }
 
     /**
@@ -86,7 +96,8 @@ public final class Authorizer {
     }
 
     boolean allowsAny(Caller caller, AclOperation operation, ResourceType type) {
-        return allows(caller, operation, type, "any") || acls().allowsAny(caller.name(), caller.host(), operation, type);
+        return allows(caller, operation, type, "any")
+                || acls().allowsAny(caller.name(), caller.host(), operation, type);
     }
 
     private boolean isSuperUser(Caller caller) {
@@ -94,7 +105,11 @@ public final class Authorizer {
     }
 
     private static boolean isWorkerDefault(Caller caller, AclOperation operation, ResourceType type) {
-        return WORKERS.contains(caller.principal().getPrincipalType()) && (type == ResourceType.CLUSTER ? WORKER_CLUSTER_OPERATIONS.contains(operation)
-                : type == ResourceType.TOPIC || type == ResourceType.GROUP || type == ResourceType.TRANSACTIONAL_ID);
+        return WORKERS.contains(caller.principal().getPrincipalType())
+                && (type == ResourceType.CLUSTER
+                        ? WORKER_CLUSTER_OPERATIONS.contains(operation)
+                        : type == ResourceType.TOPIC
+                                || type == ResourceType.GROUP
+                                || type == ResourceType.TRANSACTIONAL_ID);
     }
 }

@@ -91,7 +91,8 @@ public final class Caller {
     }
 
     private ApiException authorizationException(AclOperation operation, ResourceType type, String resource) {
-        String message = name + " may not " + Audit.displayName(operation) + " " + Audit.displayName(type) + " " + resource;
+        String message =
+                name + " may not " + Audit.displayName(operation) + " " + Audit.displayName(type) + " " + resource;
         return switch (type) {
             case TOPIC -> new TopicAuthorizationException(message);
             case GROUP -> new GroupAuthorizationException(message);

@@ -14,8 +14,7 @@ public final class HostPatterns {
     /** Keeps host names away from Kafka's parser of IPv6 blocks, which would resolve them. */
     private static final Pattern NUMERIC = Pattern.compile("[0-9a-fA-F:.]+/[0-9]+");
 
-    private HostPatterns() {
-    }
+    private HostPatterns() {}
 
     /** @throws InvalidRequestException if the pattern is empty, has a space or is a malformed CIDR block */
     public static void validate(String pattern) {
@@ -51,7 +50,10 @@ public final class HostPatterns {
             return NUMERIC.matcher(pattern).matches() && CidrUtils.isInRange(host, pattern);
         }
         // An IPv6 address has many spellings.
-        return isIpv6(pattern) && literal(pattern).filter(address -> address.equals(literal(host).orElse(null))).isPresent();
+        return isIpv6(pattern)
+                && literal(pattern)
+                        .filter(address -> address.equals(literal(host).orElse(null)))
+                        .isPresent();
     }
 
     private static boolean isBlock(String pattern) {

@@ -21,8 +21,7 @@ final class PlatformTopicPermissions {
     private static final Set<AclOperation> READ_OPERATIONS =
             EnumSet.of(AclOperation.READ, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
 
-    private PlatformTopicPermissions() {
-    }
+    private PlatformTopicPermissions() {}
 
     static boolean protects(ResourceType type, String name) {
         return type == ResourceType.TOPIC && REQUIRED_TO_READ.containsKey(name);

@@ -16,8 +16,7 @@ public final class Revocation {
     /** A principal type that no client can authenticate as. */
     private static final String REMOVED = "Removed:";
 
-    private Revocation() {
-    }
+    private Revocation() {}
 
     /** @param authorizer empty if ACLs are not enforced at the moment */
     public static List<MetadataRecord> of(String user, ClusterImage image, Optional<Authorizer> authorizer) {
@@ -27,13 +26,16 @@ public final class Revocation {
         for (String text : image.values().of(Authorizer.KIND).keySet()) {
             AclBinding acl = AclCodec.decode(text);
             AccessControlEntry entry = acl.entry();
-            if (entry.permissionType() != AclPermissionType.ALLOW || !entry.principal().equals("User:" + user)) {
+            if (entry.permissionType() != AclPermissionType.ALLOW
+                    || !entry.principal().equals("User:" + user)) {
                 continue;
             }
             records.add(new ValueSet(Authorizer.KIND, text, null));
             if (needsPlaceholder) {
-                AclBinding placeholder = new AclBinding(acl.pattern(),
-                        new AccessControlEntry(REMOVED + user, entry.host(), entry.operation(), entry.permissionType()));
+                AclBinding placeholder = new AclBinding(
+                        acl.pattern(),
+                        new AccessControlEntry(
+                                REMOVED + user, entry.host(), entry.operation(), entry.permissionType()));
                 records.add(new ValueSet(Authorizer.KIND, AclCodec.encode(placeholder), new byte[0]));
             }
         }

@@ -47,8 +47,25 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
         this.topic = topic;
         this.createTopic = createTopic;
         this.settings = new HashMap<>(clientSettings);
-        settings.putAll(Map.of("client.id", "audit", "acks", "all", "linger.ms", 100, "buffer.memory", 4L << 20, "max.block.ms", 30_000L, "request.timeout.ms", 15_000,
-                "delivery.timeout.ms", 30_000, "enable.metrics.push", false, "metric.reporters", ""));
+        settings.putAll(Map.of(
+                "client.id",
+                "audit",
+                "acks",
+                "all",
+                "linger.ms",
+                100,
+                "buffer.memory",
+                4L << 20,
+                "max.block.ms",
+                30_000L,
+                "request.timeout.ms",
+                15_000,
+                "delivery.timeout.ms",
+                30_000,
+                "enable.metrics.push",
+                false,
+                "metric.reporters",
+                ""));
         this.writer = Thread.ofPlatform().daemon().name("audit").start(this::write);
         Audit.addListener(this);
     }
@@ -70,13 +87,15 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
                         createTopic.run();
                         producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
                     }
-                    producer.send(new ProducerRecord<>(topic, null, event.time().toEpochMilli(), null, json(event)), (_, error) -> {
-                        if (error == null) {
-                            isFailing.set(false);
-                        } else {
-                            drop(error.getMessage());
-                        }
-                    });
+                    producer.send(
+                            new ProducerRecord<>(topic, null, event.time().toEpochMilli(), null, json(event)),
+                            (_, error) -> {
+                                if (error == null) {
+                                    isFailing.set(false);
+                                } else {
+                                    drop(error.getMessage());
+                                }
+                            });
                 } catch (RuntimeException e) {
                     drop(e.getMessage());
                 }
@@ -95,7 +114,11 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
     private void drop(String reason) {
         Audit.recordLost();
         if (!closed && isFailing.compareAndSet(false, true)) {
-            LOG.error("audit.log.topic={}: entries are being dropped: {}; logs/audit.log still has them, and the metric millrace_audit_lost_total counts them", topic, reason);
+            LOG.error(
+                    "audit.log.topic={}: entries are being dropped: {}; logs/audit.log still has them, and the metric"
+                            + " millrace_audit_lost_total counts them",
+                    topic,
+                    reason);
         }
     }
 

@@ -3,12 +3,12 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.cluster.ReplicatedMetadata.VersionedImage;
 import io.millrace.broker.control.Controller;
 import io.millrace.broker.control.Decision;
-import io.millrace.broker.control.ReplicaExpansion;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.PreferredLeaders;
 import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.control.Registration;
+import io.millrace.broker.control.ReplicaExpansion;
 import io.millrace.broker.control.ReplicaReplacement;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.MetadataVersion;
@@ -46,10 +46,12 @@ final class ActiveController implements AutoCloseable {
     private final Runnable changed;
     /** Null while this node is not the active controller. Written under the monitor, which guards the fields below. */
     private volatile Controller controller;
+
     private VersionedImage controllerImage;
     private long lastTick;
     /** Confined to the controller thread. */
     private VersionedImage reconciledImage;
+
     private long quietSince;
     private final Semaphore signal = new Semaphore(0);
     private volatile boolean isQuorumLeader;
@@ -60,7 +62,13 @@ final class ActiveController implements AutoCloseable {
      * @param isDead whether a node's process is certainly dead because it refuses connections; may block briefly
      * @param changed run when the metadata changes while this node is the active controller; must not block
      */
-    ActiveController(int self, ReplicatedMetadata images, Quorum quorum, LeaseTimes times, Predicate<NodeImage> isDead, Runnable changed) {
+    ActiveController(
+            int self,
+            ReplicatedMetadata images,
+            Quorum quorum,
+            LeaseTimes times,
+            Predicate<NodeImage> isDead,
+            Runnable changed) {
         this.self = self;
         this.images = images;
         this.quorum = quorum;
@@ -137,8 +145,11 @@ final class ActiveController implements AutoCloseable {
     private void step() {
         if (updateRole()) {
             // The previous controller is probably dead; if so, fence it without waiting for its lease to expire.
-            images.image().nodes().all().stream().filter(node -> !node.fenced() && node.id() != self)
-                    .forEach(node -> Thread.ofVirtual().name("probe of node " + node.id()).start(() -> onDisconnect(node)));
+            images.image().nodes().all().stream()
+                    .filter(node -> !node.fenced() && node.id() != self)
+                    .forEach(node -> Thread.ofVirtual()
+                            .name("probe of node " + node.id())
+                            .start(() -> onDisconnect(node)));
         }
         // No heartbeat is processed while a decision waits for the quorum, so ignore the time since the tick.
         decide((active, _) -> active.fenceExpired(lastTick));
@@ -196,11 +207,18 @@ final class ActiveController implements AutoCloseable {
             throw rejection(error, registration.node());
         }
         if (restored.get()) {
-            LOG.warn("the data directory of node {} is older than its last start, probably restored from a backup: its replicas will not lead before they have caught up,"
-                    + " and partitions with no other replica have lost the records written since", registration.node());
+            LOG.warn(
+                    "the data directory of node {} is older than its last start, probably restored from a backup: its"
+                            + " replicas will not lead before they have caught up, and partitions with no other replica"
+                            + " have lost the records written since",
+                    registration.node());
         }
         addToQuorum(member);
-        return images.image().nodes().node(registration.node()).map(NodeImage::epoch).orElse(-1L);
+        return images.image()
+                .nodes()
+                .node(registration.node())
+                .map(NodeImage::epoch)
+                .orElse(-1L);
     }
 
     /** Controlled shutdown: fences the node, so that its partitions get new leaders. */
@@ -213,20 +231,25 @@ final class ActiveController implements AutoCloseable {
 
     private void checkAddress(Registration registration) throws IOException {
         for (NodeImage other : images.image().nodes().all()) {
-            if (other.id() != registration.node() && !other.fenced() && other.addresses().stream().anyMatch(registration.addresses()::contains)) {
-                throw new PeerRejectedException("node " + other.id() + " already uses the address " + registration.addresses().getFirst().host() + ":"
-                        + registration.addresses().getFirst().port() + "; give each node its own listen or advertised.listen");
+            if (other.id() != registration.node()
+                    && !other.fenced()
+                    && other.addresses().stream().anyMatch(registration.addresses()::contains)) {
+                throw new PeerRejectedException("node " + other.id() + " already uses the address "
+                        + registration.addresses().getFirst().host() + ":"
+                        + registration.addresses().getFirst().port()
+                        + "; give each node its own listen or advertised.listen");
             }
         }
     }
 
     private void addToQuorum(Member member) {
         boolean isVoter = quorum.members().stream().anyMatch(known -> known.node() == member.node() && known.isVoter());
-        quorum.addMember(new Member(member.node(), member.id(), member.address(), isVoter)).whenComplete((_, e) -> {
-            if (e != null) {
-                LOG.warn("cannot add node {} to the metadata quorum yet: {}", member.node(), e.toString());
-            }
-        });
+        quorum.addMember(new Member(member.node(), member.id(), member.address(), isVoter))
+                .whenComplete((_, e) -> {
+                    if (e != null) {
+                        LOG.warn("cannot add node {} to the metadata quorum yet: {}", member.node(), e.toString());
+                    }
+                });
     }
 
     /** Handles a broker heartbeat. Returns whether the node is fenced, and so has no lease. */
@@ -239,14 +262,21 @@ final class ActiveController implements AutoCloseable {
     }
 
     private static IOException rejection(Errors error, int node) {
-        return new PeerRejectedException(switch (error) {
-            case DUPLICATE_BROKER_REGISTRATION -> "another process is already registered as node " + node + "; omit node.id to get a free id, or stop that process";
-            case UNSUPPORTED_VERSION -> "the cluster's metadata version is higher than the release of node " + node + " supports; run the same release as the other nodes";
-            case INVALID_REGISTRATION -> "this data directory was unregistered, and node id " + node + " now belongs to another node; start with an empty data directory and --join";
-            case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> error.name();
-            case NOT_CONTROLLER -> ClusterNode.NOT_CONTROLLER;
-            default -> error.message();
-        });
+        return new PeerRejectedException(
+                switch (error) {
+                    case DUPLICATE_BROKER_REGISTRATION ->
+                        "another process is already registered as node " + node
+                                + "; omit node.id to get a free id, or stop that process";
+                    case UNSUPPORTED_VERSION ->
+                        "the cluster's metadata version is higher than the release of node " + node
+                                + " supports; run the same release as the other nodes";
+                    case INVALID_REGISTRATION ->
+                        "this data directory was unregistered, and node id " + node
+                                + " now belongs to another node; start with an empty data directory and --join";
+                    case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> error.name();
+                    case NOT_CONTROLLER -> ClusterNode.NOT_CONTROLLER;
+                    default -> error.message();
+                });
     }
 
     private synchronized Errors decide(BiFunction<Controller, Long, Decision> decision) {
@@ -273,7 +303,9 @@ final class ActiveController implements AutoCloseable {
         try {
             return images.propose(base, records).get();
         } catch (ExecutionException e) {
-            LOG.warn("a controller decision was not confirmed by the metadata quorum: {}", e.getCause().toString());
+            LOG.warn(
+                    "a controller decision was not confirmed by the metadata quorum: {}",
+                    e.getCause().toString());
             // The next controller starts from everything that is committed by then.
             controller = null;
             return false;
@@ -287,9 +319,15 @@ final class ActiveController implements AutoCloseable {
     private static void logChanges(List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.MetadataVersionSet set) {
-                LOG.info("all nodes support metadata version {}, so it is now active; nodes of earlier releases can no longer join", set.version());
+                LOG.info(
+                        "all nodes support metadata version {}, so it is now active; nodes of earlier releases can no"
+                                + " longer join",
+                        set.version());
             } else if (record instanceof MetadataRecord.NodeFenced fenced) {
-                LOG.info("node {} {}", fenced.id(), fenced.fenced() ? "fenced, its partitions get new leaders" : "unfenced");
+                LOG.info(
+                        "node {} {}",
+                        fenced.id(),
+                        fenced.fenced() ? "fenced, its partitions get new leaders" : "unfenced");
             }
         }
     }

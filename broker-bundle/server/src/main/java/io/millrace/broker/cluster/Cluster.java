@@ -12,10 +12,10 @@ import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.Call;
 import io.millrace.broker.peer.CallServer;
 import io.millrace.broker.peer.Hello;
+import io.millrace.broker.peer.KafkaPreamble;
+import io.millrace.broker.peer.PeerRejectedException;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.PeerRejectedException;
-import io.millrace.broker.peer.KafkaPreamble;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
 import java.io.IOException;
@@ -66,12 +66,15 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     private final List<Runnable> leaseListeners = new CopyOnWriteArrayList<>();
     /** Node ids reserved for nodes that are about to register. Guarded by the monitor. */
     private final Set<Integer> reservedIds = new HashSet<>();
+
     private volatile Supplier<List<MetadataRecord>> bootstrapRecords = List::of;
     /** Both are null while the node is standalone. */
     private volatile Member member;
+
     private volatile ClusterNode node;
     /** Null until this node can serve inter-broker connections. */
     private volatile Supplier<InterBrokerService> interBrokerFactory;
+
     private final Object interBrokerLock = new Object();
     /** Null until the first inter-broker connection. */
     private volatile InterBrokerService interBroker;
@@ -81,7 +84,14 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         this.metadata = metadata;
         this.lineage = Lineage.read(identity.quorumDirectory().getParent(), identity.clusterId());
         this.exclusion = new Exclusion(identity.quorumDirectory().getParent());
-        this.discovery = new Discovery(identity, lineage, exclusion, () -> node, () -> member == null ? new Member(identity.node(), incarnation, identity.peerAddress(), false) : member);
+        this.discovery = new Discovery(
+                identity,
+                lineage,
+                exclusion,
+                () -> node,
+                () -> member == null
+                        ? new Member(identity.node(), incarnation, identity.peerAddress(), false)
+                        : member);
         exclusion.onExcluded(this::leaseChanged);
     }
 
@@ -112,11 +122,18 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     public static Cluster clustered(NodeIdentity identity, ClusterMetadata metadata) {
         Cluster cluster = new Cluster(identity, metadata);
         boolean hasLog = Quorum.exists(identity.quorumDirectory());
-        Member self = Quorum.self(identity.quorumDirectory()).map(current -> new Member(identity.node(), current.id(), identity.peerAddress(), current.isVoter()))
+        Member self = Quorum.self(identity.quorumDirectory())
+                .map(current -> new Member(identity.node(), current.id(), identity.peerAddress(), current.isVoter()))
                 .orElseGet(() -> new Member(identity.node(), Uuid.randomUuid(), identity.peerAddress(), false));
         cluster.member = self;
-        cluster.node = new ClusterNode(identity, cluster.lineage, metadata, cluster::leaseChanged,
-                (stateMachine, transport) -> hasLog ? Quorum.open(identity.quorumDirectory(), self, stateMachine, transport) : Quorum.join(identity.quorumDirectory(), self, stateMachine, transport));
+        cluster.node = new ClusterNode(
+                identity,
+                cluster.lineage,
+                metadata,
+                cluster::leaseChanged,
+                (stateMachine, transport) -> hasLog
+                        ? Quorum.open(identity.quorumDirectory(), self, stateMachine, transport)
+                        : Quorum.join(identity.quorumDirectory(), self, stateMachine, transport));
         return cluster;
     }
 
@@ -154,8 +171,18 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     }
 
     private RegistrationRequest registrationRequest(long previousEpoch) {
-        return new RegistrationRequest(new Registration(identity.node(), incarnation, identity.clientAddresses(), null, identity.logDirs().get(), NodeIdentity.FEATURES, previousEpoch,
-                identity.storage().logCondition(), identity.storage().report()), member);
+        return new RegistrationRequest(
+                new Registration(
+                        identity.node(),
+                        incarnation,
+                        identity.clientAddresses(),
+                        null,
+                        identity.logDirs().get(),
+                        NodeIdentity.FEATURES,
+                        previousEpoch,
+                        identity.storage().logCondition(),
+                        identity.storage().report()),
+                member);
     }
 
     /** Bootstraps the quorum when the first other node asks to join. Clients are served throughout. */
@@ -163,15 +190,36 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         if (node == null) {
             Member self = new Member(identity.node(), Uuid.randomUuid(), identity.peerAddress(), true);
             identity.storage().registering(incarnation);
-            metadata.share(records -> {
-                ClusterNode bootstrapped = new ClusterNode(identity, lineage, metadata, this::leaseChanged,
-                        (stateMachine, transport) -> Quorum.bootstrap(identity.quorumDirectory(), self, MetadataCodec.encode(0, records), stateMachine, transport));
-                bootstrapped.images().startPublishing(bootstrapped.images().endReplay().current());
-                bootstrapped.lease().grantInitial();
-                member = self;
-                node = bootstrapped;
-                return bootstrapped.shared();
-            }, new MetadataRecord.NodeRegistered(identity.node(), 1, incarnation, identity.clientAddresses(), null, identity.logDirs().get(), NodeIdentity.FEATURES),
+            metadata.share(
+                    records -> {
+                        ClusterNode bootstrapped = new ClusterNode(
+                                identity,
+                                lineage,
+                                metadata,
+                                this::leaseChanged,
+                                (stateMachine, transport) -> Quorum.bootstrap(
+                                        identity.quorumDirectory(),
+                                        self,
+                                        MetadataCodec.encode(0, records),
+                                        stateMachine,
+                                        transport));
+                        bootstrapped
+                                .images()
+                                .startPublishing(
+                                        bootstrapped.images().endReplay().current());
+                        bootstrapped.lease().grantInitial();
+                        member = self;
+                        node = bootstrapped;
+                        return bootstrapped.shared();
+                    },
+                    new MetadataRecord.NodeRegistered(
+                            identity.node(),
+                            1,
+                            incarnation,
+                            identity.clientAddresses(),
+                            null,
+                            identity.logDirs().get(),
+                            NodeIdentity.FEATURES),
                     bootstrapRecords.get());
             node.lease().startRenewing();
             identity.storage().registered(incarnation);
@@ -192,8 +240,9 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     @Override
     public void check(Hello hello) throws PeerRejectedException {
         if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(lineage.name())) {
-            throw new PeerRejectedException("cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node " + hello.node() + " to cluster " + hello.clusterId()
-                    + "; see docs/cluster-recovery.md");
+            throw new PeerRejectedException(
+                    "cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node "
+                            + hello.node() + " to cluster " + hello.clusterId() + "; see docs/cluster-recovery.md");
         }
         Optional<String> excluded = exclusion.reason();
         if (excluded.isPresent()) {
@@ -222,7 +271,12 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         } finally {
             ClusterNode current = node;
             if (current != null) {
-                current.images().image().nodes().node(hello.node()).filter(caller -> !caller.fenced()).ifPresent(current.controller()::onDisconnect);
+                current.images()
+                        .image()
+                        .nodes()
+                        .node(hello.node())
+                        .filter(caller -> !caller.fenced())
+                        .ifPresent(current.controller()::onDisconnect);
             }
         }
     }
@@ -246,7 +300,8 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         if (call == Call.JOIN) {
             ClusterNode current = bootstrap();
             if (!await(() -> current.quorum().leader().isPresent())) {
-                throw new PeerRejectedException("its metadata quorum has no leader: " + QuorumDiagnosis.describe(current.quorum()));
+                throw new PeerRejectedException(
+                        "its metadata quorum has no leader: " + QuorumDiagnosis.describe(current.quorum()));
             }
             return joinInfo(current).bytes();
         }
@@ -263,16 +318,27 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         return switch (call) {
             case REGISTER -> {
                 RegistrationRequest decoded = RegistrationRequest.read(request);
-                yield ByteBuffer.allocate(2 * Long.BYTES).putLong(current.controller().register(decoded.registration(), decoded.member()))
-                        .putLong(System.currentTimeMillis()).array();
+                yield ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(current.controller().register(decoded.registration(), decoded.member()))
+                        .putLong(System.currentTimeMillis())
+                        .array();
             }
-            case HEARTBEAT -> new byte[] {(byte) (current.controller().heartbeat(new Heartbeat(from.node(), request.getLong(), request.getLong())) ? 1 : 0)};
+            case HEARTBEAT ->
+                new byte[] {
+                    (byte)
+                            (current.controller()
+                                            .heartbeat(new Heartbeat(from.node(), request.getLong(), request.getLong()))
+                                    ? 1
+                                    : 0)
+                };
             case CONTROLLED_SHUTDOWN -> {
                 current.controller().controlledShutdown(from.node(), request.getLong());
                 yield new byte[0];
             }
             case LOCAL_PORT -> {
-                yield ByteBuffer.allocate(Integer.BYTES).putInt(interBrokerFactory == null ? 0 : interBroker().port(request.getInt())).array();
+                yield ByteBuffer.allocate(Integer.BYTES)
+                        .putInt(interBrokerFactory == null ? 0 : interBroker().port(request.getInt()))
+                        .array();
             }
             case LOG_INFO -> current.describeLogs(request);
             case QUORUM, JOIN, DISCOVER, PING -> throw new PeerRejectedException("unexpected request type " + call);
@@ -355,7 +421,8 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     /** Returns whether this node may lead partitions: it is standalone, or has a valid lease. */
     public boolean mayLead() {
         ClusterNode current = node;
-        return exclusion.reason().isEmpty() && (current == null || current.lease().isValid());
+        return exclusion.reason().isEmpty()
+                && (current == null || current.lease().isValid());
     }
 
     /**
@@ -370,14 +437,25 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
      * Describes what the quorum is waiting for and how to fix it; empty if it has a leader or the node is standalone.
      */
     public Optional<String> missingMajority() {
-        return Optional.ofNullable(node).map(ClusterNode::quorum).filter(quorum -> quorum.leader().isEmpty()).map(QuorumDiagnosis::describe);
+        return Optional.ofNullable(node)
+                .map(ClusterNode::quorum)
+                .filter(quorum -> quorum.leader().isEmpty())
+                .map(QuorumDiagnosis::describe);
     }
 
     /** Returns why this node does not serve, if the cause is in the cluster. */
     public List<Finding> findings() {
-        return exclusion.reason().or(() -> Optional.ofNullable(node).flatMap(current -> current.quorum().failure())).map(reason -> new Finding("cluster", "membership", State.FAILED, reason))
-                .or(() -> missingMajority().filter(_ -> !mayLead()).map(reason -> new Finding("cluster", "quorum", State.DEGRADED, "the metadata quorum has no leader: " + reason)))
-                .stream().toList();
+        return exclusion
+                .reason()
+                .or(() -> Optional.ofNullable(node)
+                        .flatMap(current -> current.quorum().failure()))
+                .map(reason -> new Finding("cluster", "membership", State.FAILED, reason))
+                .or(() -> missingMajority()
+                        .filter(_ -> !mayLead())
+                        .map(reason -> new Finding(
+                                "cluster", "quorum", State.DEGRADED, "the metadata quorum has no leader: " + reason)))
+                .stream()
+                .toList();
     }
 
     /** Returns the status of the metadata quorum. A standalone node reports itself as the only voter. */
@@ -385,12 +463,27 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         ClusterNode current = node;
         if (current == null) {
             long now = System.currentTimeMillis();
-            return new QuorumStatus(identity.node(), 1, 0, List.of(new QuorumStatus.Replica(identity.node(), incarnation, "", true, 0, now, now)));
+            return new QuorumStatus(
+                    identity.node(),
+                    1,
+                    0,
+                    List.of(new QuorumStatus.Replica(identity.node(), incarnation, "", true, 0, now, now)));
         }
         Quorum quorum = current.quorum();
-        return new QuorumStatus(quorum.leader().orElse(-1), quorum.term(), quorum.appliedIndex(), quorum.progress().stream()
-                .map(status -> new QuorumStatus.Replica(status.member().node(), status.member().id(), status.member().address(), status.member().isVoter(), status.lastIndex(), status.lastContact(),
-                        status.lastCaughtUp())).toList());
+        return new QuorumStatus(
+                quorum.leader().orElse(-1),
+                quorum.term(),
+                quorum.appliedIndex(),
+                quorum.progress().stream()
+                        .map(status -> new QuorumStatus.Replica(
+                                status.member().node(),
+                                status.member().id(),
+                                status.member().address(),
+                                status.member().isVoter(),
+                                status.lastIndex(),
+                                status.lastContact(),
+                                status.lastCaughtUp()))
+                        .toList());
     }
 
     /**
@@ -406,7 +499,10 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         current.quorum().removeMember(nodeId).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         try {
             if (!await(() -> Voters.areSettledWithout(nodeId, current.quorum().members()))) {
-                LOG.warn("node {} is unregistered, but the voters of the metadata quorum are not updated yet; the controller will retry", nodeId);
+                LOG.warn(
+                        "node {} is unregistered, but the voters of the metadata quorum are not updated yet; the"
+                                + " controller will retry",
+                        nodeId);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

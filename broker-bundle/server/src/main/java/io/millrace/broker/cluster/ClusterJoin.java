@@ -1,14 +1,14 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.peer.Call;
-import io.millrace.broker.peer.PeerRedirectException;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.KafkaConnection;
+import io.millrace.broker.peer.PeerAuthenticator;
 import io.millrace.broker.peer.PeerLinks;
+import io.millrace.broker.peer.PeerRedirectException;
+import io.millrace.broker.peer.PeerRejectedException;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.PeerAuthenticator;
-import io.millrace.broker.peer.PeerRejectedException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,17 +60,22 @@ public record ClusterJoin(Lineage lineage, int node, List<String> seeds) {
     public static ClusterJoin request(String address, PeerAuthenticator authenticator) {
         String peers = peerAddress(address, authenticator);
         try (PeerLinks links = new PeerLinks(() -> ANONYMOUS_HELLO, authenticator)) {
-            JoinInfo info = JoinInfo.read(links.request(peers, Call.JOIN, new byte[0], JOIN_TIMEOUT_MILLIS).get(JOIN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
-            ClockSkew.check(System.currentTimeMillis(), info.wallMillis(), address).ifPresent(problem -> {
-                throw new IllegalStateException(problem + ", then start again");
-            });
+            JoinInfo info = JoinInfo.read(links.request(peers, Call.JOIN, new byte[0], JOIN_TIMEOUT_MILLIS)
+                    .get(JOIN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+            ClockSkew.check(System.currentTimeMillis(), info.wallMillis(), address)
+                    .ifPresent(problem -> {
+                        throw new IllegalStateException(problem + ", then start again");
+                    });
             return new ClusterJoin(info.lineage(), info.freeNodeId(), info.members());
         } catch (ExecutionException e) {
-            String reason = e.getCause() instanceof PeerRejectedException rejected ? rejected.getMessage()
-                    : "its peer address, " + peers + ", cannot be reached from here: " + e.getCause().getMessage();
+            String reason = e.getCause() instanceof PeerRejectedException rejected
+                    ? rejected.getMessage()
+                    : "its peer address, " + peers + ", cannot be reached from here: "
+                            + e.getCause().getMessage();
             throw new IllegalStateException("cannot join " + address + ": " + reason, e);
         } catch (IOException | TimeoutException e) {
-            throw new IllegalStateException("cannot join " + address + ": it does not respond; run the same release on both nodes", e);
+            throw new IllegalStateException(
+                    "cannot join " + address + ": it does not respond; run the same release on both nodes", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("startup was interrupted", e);
@@ -119,42 +124,64 @@ public record ClusterJoin(Lineage lineage, int node, List<String> seeds) {
             throw new IllegalStateException("cannot join " + address + ": " + rejected.getMessage(), rejected);
         } catch (SSLException | EOFException e) {
             if (!PeerServer.isPlaintextPeer(e)) {
-                throw new IllegalStateException("cannot join " + address + ": TLS handshake failed: " + e.getMessage(), e);
+                throw new IllegalStateException(
+                        "cannot join " + address + ": TLS handshake failed: " + e.getMessage(), e);
             }
-            throw new IllegalStateException("cannot join " + address + ": it does not use TLS or is too busy for the handshake, but this node is secured and requires TLS; secure the cluster first"
-                    + " (docs/security.md), or start this node without authentication (listen.protocol=PLAINTEXT)", e);
+            throw new IllegalStateException(
+                    "cannot join " + address
+                            + ": it does not use TLS or is too busy for the handshake, but this node is secured and"
+                            + " requires TLS; secure the cluster first (docs/security.md), or start this node without"
+                            + " authentication (listen.protocol=PLAINTEXT)",
+                    e);
         } catch (IOException e) {
-            throw new IllegalStateException("cannot join " + address + ": connection failed (" + e.getMessage()
-                    + "); use the client address of a running node (its listen setting)", e);
+            throw new IllegalStateException(
+                    "cannot join " + address + ": connection failed (" + e.getMessage()
+                            + "); use the client address of a running node (its listen setting)",
+                    e);
         }
     }
 
     /** Finds the peer address with standard Kafka requests, because users know only a node's client address. */
     private static String describePeerAddress(String address) {
         try (KafkaConnection node = KafkaConnection.connect(PeerLinks.parse(address))) {
-            MetadataResponse nodes = (MetadataResponse) node.send(new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9), KAFKA_TIMEOUT);
+            MetadataResponse nodes = (MetadataResponse) node.send(
+                    new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9), KAFKA_TIMEOUT);
             // A node describes only its own id, and a fenced node does not reveal which id that is, so ask for all.
-            List<DescribeConfigsResource> all = nodes.brokers().stream().map(broker -> new DescribeConfigsResource().setResourceType(ConfigResource.Type.BROKER.id())
-                    .setResourceName(broker.idString()).setConfigurationKeys(List.of(PEER_LISTENER_SETTING))).toList();
-            DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(all), (short) 4),
+            List<DescribeConfigsResource> all = nodes.brokers().stream()
+                    .map(broker -> new DescribeConfigsResource()
+                            .setResourceType(ConfigResource.Type.BROKER.id())
+                            .setResourceName(broker.idString())
+                            .setConfigurationKeys(List.of(PEER_LISTENER_SETTING)))
+                    .toList();
+            DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(
+                    new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(all), (short) 4),
                     KAFKA_TIMEOUT);
             for (DescribeConfigsResult result : configs.data().results()) {
-                if (!result.configs().isEmpty() && result.configs().getFirst().value() != null && !result.configs().getFirst().value().isEmpty()) {
+                if (!result.configs().isEmpty()
+                        && result.configs().getFirst().value() != null
+                        && !result.configs().getFirst().value().isEmpty()) {
                     return result.configs().getFirst().value();
                 }
             }
-            throw new IllegalStateException("cannot join " + address + ": it does not report a peer address. It is fenced (see 'millrace status' there),"
+            throw new IllegalStateException("cannot join " + address
+                    + ": it does not report a peer address. It is fenced (see 'millrace status' there),"
                     + " is not a Millrace node, or runs a release without cluster support");
         } catch (IOException | RuntimeException e) {
             if (e instanceof IllegalStateException explained) {
                 throw explained;
             }
             if (e instanceof SSLException) {
-                throw new IllegalStateException("cannot join " + address + ": it requires TLS, and this node has no certificate from that cluster; create one"
-                        + " there with 'millrace secure --node HOST --out DIR', copy the directory, and start with --etc DIR", e);
+                throw new IllegalStateException(
+                        "cannot join " + address
+                                + ": it requires TLS, and this node has no certificate from that cluster; create one"
+                                + " there with 'millrace secure --node HOST --out DIR', copy the directory, and start"
+                                + " with --etc DIR",
+                        e);
             }
-            throw new IllegalStateException("cannot join " + address + ": Kafka request failed (" + e.getMessage()
-                    + "); use the client address of a running node (its listen setting)", e);
+            throw new IllegalStateException(
+                    "cannot join " + address + ": Kafka request failed (" + e.getMessage()
+                            + "); use the client address of a running node (its listen setting)",
+                    e);
         }
     }
 }

@@ -9,15 +9,15 @@ import io.millrace.broker.metadata.ClusterMetadata.Shared;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.Call;
 import io.millrace.broker.peer.Hello;
+import io.millrace.broker.peer.KafkaPreamble;
+import io.millrace.broker.peer.PeerAuthenticator;
 import io.millrace.broker.peer.PeerLinks;
+import io.millrace.broker.peer.PeerRejectedException;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.PeerAuthenticator;
-import io.millrace.broker.peer.PeerRejectedException;
-import io.millrace.broker.peer.KafkaPreamble;
-import io.millrace.broker.quorum.Transport;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
+import io.millrace.broker.quorum.Transport;
 import io.millrace.broker.replica.PartitionId;
 import io.millrace.broker.replica.ReplicaManager;
 import java.io.IOException;
@@ -47,6 +47,7 @@ final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** The rejection from a node that is not the active controller. This text is part of the peer protocol. */
     static final String NOT_CONTROLLER = "NOT_CONTROLLER";
+
     private static final LeaseTimes TIMES = LeaseTimes.DEFAULT;
     private static final int PROBE_ATTEMPTS = 20;
     private static final long PROBE_BACKOFF_MILLIS = 30;
@@ -79,7 +80,12 @@ final class ClusterNode implements AutoCloseable {
      * @param metadata applies the changes once publishing has started
      * @param leaseChanged run when this node gains or loses its lease
      */
-    ClusterNode(NodeIdentity identity, Lineage lineage, ClusterMetadata metadata, Runnable leaseChanged, QuorumFactory quorumFactory) {
+    ClusterNode(
+            NodeIdentity identity,
+            Lineage lineage,
+            ClusterMetadata metadata,
+            Runnable leaseChanged,
+            QuorumFactory quorumFactory) {
         this.clusterName = lineage.name();
         this.self = identity.node();
         this.authenticator = identity.authenticator();
@@ -87,11 +93,19 @@ final class ClusterNode implements AutoCloseable {
         this.images = new ReplicatedMetadata(metadata.follower(), (_, _, isLeader) -> onLeaderChange(isLeader));
         this.quorum = quorumFactory.open(images, (to, message) -> links.sendOneWay(to.address(), Call.QUORUM, message));
         images.setQuorum(quorum);
-        this.offline = new OfflinePartitions(images, this::describeLogs, quorum::isLeader,
-                image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanLeaderElection.ENABLE).strip()));
+        this.offline = new OfflinePartitions(
+                images,
+                this::describeLogs,
+                quorum::isLeader,
+                image -> Boolean.parseBoolean(metadata.settingsBy(image)
+                        .value(UncleanLeaderElection.ENABLE)
+                        .strip()));
         this.controller = new ActiveController(self, images, quorum, TIMES, this::isDead, offline::onMetadataChange);
         this.lease = new Lease(this::sendHeartbeat, TIMES, leaseChanged);
-        this.replicas = new ReplicaManager(self, images, node -> connect(node, Hello.Purpose.REPLICATION),
+        this.replicas = new ReplicaManager(
+                self,
+                images,
+                node -> connect(node, Hello.Purpose.REPLICATION),
                 () -> metadata.settings().number("log.scrub.bytes.per.second"));
         controllerToNotify = controller;
         controller.onLeaderChange(isQuorumLeader);
@@ -151,14 +165,20 @@ final class ClusterNode implements AutoCloseable {
         if (node == self) {
             return CompletableFuture.completedFuture(replicas.describe(partitions));
         }
-        return address(node).map(address -> links.request(address, Call.LOG_INFO, LogInfoCodec.request(partitions), CALL_TIMEOUT_MILLIS)
-                .orTimeout(2 * CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).thenApply(LogInfoCodec::readResponse))
+        return address(node)
+                .map(address -> links.request(
+                                address, Call.LOG_INFO, LogInfoCodec.request(partitions), CALL_TIMEOUT_MILLIS)
+                        .orTimeout(2 * CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenApply(LogInfoCodec::readResponse))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IOException("node " + node + " has no address")));
     }
 
     /** Returns a node's peer address. */
     Optional<String> address(int node) {
-        return quorum.members().stream().filter(member -> member.node() == node).map(Member::address).findFirst();
+        return quorum.members().stream()
+                .filter(member -> member.node() == node)
+                .map(Member::address)
+                .findFirst();
     }
 
     /**
@@ -171,7 +191,8 @@ final class ClusterNode implements AutoCloseable {
             return false;
         }
         for (int tries = 0; tries < PROBE_ATTEMPTS; tries++) {
-            try (PeerStream alive = PeerServer.connect(PeerLinks.parse(address.get()), hello(Hello.Purpose.CALLS), authenticator)) {
+            try (PeerStream alive =
+                    PeerServer.connect(PeerLinks.parse(address.get()), hello(Hello.Purpose.CALLS), authenticator)) {
                 LOG.trace("node {} is reachable: {}", node.id(), alive);
                 return false;
             } catch (ConnectException e) {
@@ -185,7 +206,12 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Blocks until the node is registered and has applied all metadata committed before that. */
-    void register(LongFunction<RegistrationRequest> requests, List<String> seeds, Supplier<List<String>> reachable, Exclusion exclusion) throws InterruptedException, PeerRejectedException {
+    void register(
+            LongFunction<RegistrationRequest> requests,
+            List<String> seeds,
+            Supplier<List<String>> reachable,
+            Exclusion exclusion)
+            throws InterruptedException, PeerRejectedException {
         long rejectedSince = System.nanoTime();
         long loggedAt = rejectedSince;
         long fallbackAt = rejectedSince + TimeUnit.MILLISECONDS.toNanos(TIMES.sessionTimeout());
@@ -201,12 +227,17 @@ final class ClusterNode implements AutoCloseable {
                 List<String> target = seeds.isEmpty() && System.nanoTime() - fallbackAt > 0 ? reachable.get() : seeds;
                 ByteBuffer response = callController(target, Call.REGISTER, request.bytes(), REGISTER_TIMEOUT_MILLIS);
                 // The controller's time follows the broker epoch in the response.
-                ClockSkew.check(System.currentTimeMillis(), response.getLong(response.position() + Long.BYTES), "the controller").ifPresent(LOG::warn);
+                ClockSkew.check(
+                                System.currentTimeMillis(),
+                                response.getLong(response.position() + Long.BYTES),
+                                "the controller")
+                        .ifPresent(LOG::warn);
             } catch (PeerRejectedException e) {
                 // The previous process's lease may not have expired yet.
                 if (e.getMessage().equals(NOT_CONTROLLER)) {
                     rejectedSince = System.nanoTime();
-                } else if (System.nanoTime() - rejectedSince > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.sessionTimeout())) {
+                } else if (System.nanoTime() - rejectedSince
+                        > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.sessionTimeout())) {
                     throw e;
                 }
             } catch (IOException e) {
@@ -215,7 +246,9 @@ final class ClusterNode implements AutoCloseable {
             }
             if (System.nanoTime() - loggedAt > TimeUnit.SECONDS.toNanos(LOG_INTERVAL_SECONDS)) {
                 loggedAt = System.nanoTime();
-                LOG.warn("this node waits for the others to form a metadata quorum: {}", QuorumDiagnosis.describe(quorum));
+                LOG.warn(
+                        "this node waits for the others to form a metadata quorum: {}",
+                        QuorumDiagnosis.describe(quorum));
             }
             Thread.sleep(50);
             request = requests.apply(brokerEpoch());
@@ -223,7 +256,11 @@ final class ClusterNode implements AutoCloseable {
     }
 
     private boolean isRegistered(RegistrationRequest request) {
-        return images.image().nodes().node(self).filter(node -> node.incarnation().equals(request.registration().incarnation())).isPresent();
+        return images.image()
+                .nodes()
+                .node(self)
+                .filter(node -> node.incarnation().equals(request.registration().incarnation()))
+                .isPresent();
     }
 
     private boolean sendHeartbeat() throws IOException, InterruptedException {
@@ -231,7 +268,14 @@ final class ClusterNode implements AutoCloseable {
         if (controller.isActive()) {
             return controller.heartbeat(new Heartbeat(self, brokerEpoch(), applied));
         }
-        ByteBuffer response = callController(List.of(), Call.HEARTBEAT, ByteBuffer.allocate(2 * Long.BYTES).putLong(brokerEpoch()).putLong(applied).array(), CALL_TIMEOUT_MILLIS);
+        ByteBuffer response = callController(
+                List.of(),
+                Call.HEARTBEAT,
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(brokerEpoch())
+                        .putLong(applied)
+                        .array(),
+                CALL_TIMEOUT_MILLIS);
         return response.get() != 0;
     }
 
@@ -240,13 +284,15 @@ final class ClusterNode implements AutoCloseable {
      *
      * @param seeds the addresses to try while this node does not know the controller
      */
-    private ByteBuffer callController(List<String> seeds, Call call, byte[] request, long timeoutMillis) throws IOException, InterruptedException {
+    private ByteBuffer callController(List<String> seeds, Call call, byte[] request, long timeoutMillis)
+            throws IOException, InterruptedException {
         OptionalInt leader = quorum.leader();
         Optional<String> known = leader.isPresent() ? address(leader.getAsInt()) : Optional.empty();
         IOException last = new IOException("the cluster has no active controller");
         for (String address : known.map(List::of).orElse(seeds)) {
             try {
-                return links.request(address, call, request, timeoutMillis).get(2 * timeoutMillis, TimeUnit.MILLISECONDS);
+                return links.request(address, call, request, timeoutMillis)
+                        .get(2 * timeoutMillis, TimeUnit.MILLISECONDS);
             } catch (ExecutionException e) {
                 last = e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
                 if (last instanceof PeerRejectedException && !NOT_CONTROLLER.equals(last.getMessage())) {
@@ -260,8 +306,10 @@ final class ClusterNode implements AutoCloseable {
     }
 
     private PeerStream connect(int node, Hello.Purpose purpose) throws IOException {
-        String address = address(node).orElseThrow(() -> new IOException("node " + node + " is not a member of the cluster"));
-        PeerStream stream = PeerServer.connect(PeerLinks.parse(address), hello(purpose), authenticator, oldestPeerVersion());
+        String address =
+                address(node).orElseThrow(() -> new IOException("node " + node + " is not a member of the cluster"));
+        PeerStream stream =
+                PeerServer.connect(PeerLinks.parse(address), hello(purpose), authenticator, oldestPeerVersion());
         links.watch(stream, address);
         return stream;
     }
@@ -281,8 +329,15 @@ final class ClusterNode implements AutoCloseable {
     /** Asks a node for the local port at which its in-process clients reach a third node; 0 if there is none. */
     int localPort(int target, int node) throws IOException, InterruptedException {
         try {
-            return links.request(address(target).orElseThrow(() -> new IOException("node " + target + " is not a member of the cluster")), Call.LOCAL_PORT,
-                    ByteBuffer.allocate(Integer.BYTES).putInt(node).array(), CALL_TIMEOUT_MILLIS).get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).getInt();
+            return links.request(
+                            address(target)
+                                    .orElseThrow(() ->
+                                            new IOException("node " + target + " is not a member of the cluster")),
+                            Call.LOCAL_PORT,
+                            ByteBuffer.allocate(Integer.BYTES).putInt(node).array(),
+                            CALL_TIMEOUT_MILLIS)
+                    .get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .getInt();
         } catch (ExecutionException | TimeoutException | CancellationException e) {
             throw new IOException("node " + target + " did not return its local port for node " + node, e);
         }
@@ -313,7 +368,13 @@ final class ClusterNode implements AutoCloseable {
                         // No other node can take over.
                         return;
                     }
-                    callController(List.of(), Call.CONTROLLED_SHUTDOWN, ByteBuffer.allocate(Long.BYTES).putLong(brokerEpoch()).array(), CALL_TIMEOUT_MILLIS);
+                    callController(
+                            List.of(),
+                            Call.CONTROLLED_SHUTDOWN,
+                            ByteBuffer.allocate(Long.BYTES)
+                                    .putLong(brokerEpoch())
+                                    .array(),
+                            CALL_TIMEOUT_MILLIS);
                 } catch (IOException e) {
                     LOG.debug("controlled shutdown request failed, will retry: {}", e.toString());
                 }

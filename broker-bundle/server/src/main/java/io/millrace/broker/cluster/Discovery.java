@@ -35,9 +35,11 @@ final class Discovery implements AutoCloseable {
      * records.
      */
     private static final long TICK_MILLIS = 100;
+
     private static final long IDLE_MILLIS = 500;
     /** The pause between two probes of an address that accepts connections; also longer than a typical election. */
     private static final long PAUSE_MILLIS = 1_000;
+
     private static final long RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     /** @param isClientListener whether the address is a client listener, which reveals the peer address */
@@ -50,12 +52,18 @@ final class Discovery implements AutoCloseable {
     private final Supplier<Member> self;
     /** Peer addresses reported by other members. They are only probed: a member is trusted only about itself. */
     private final Set<String> hints = ConcurrentHashMap.newKeySet();
+
     private final Map<Integer, String> reachable = new ConcurrentHashMap<>();
     private final Set<Target> inFlight = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** @param clusterNode returns null while this node is standalone */
-    Discovery(NodeIdentity identity, Lineage lineage, Exclusion exclusion, Supplier<ClusterNode> clusterNode, Supplier<Member> self) {
+    Discovery(
+            NodeIdentity identity,
+            Lineage lineage,
+            Exclusion exclusion,
+            Supplier<ClusterNode> clusterNode,
+            Supplier<Member> self) {
         this.identity = identity;
         this.lineage = lineage;
         this.exclusion = exclusion;
@@ -86,7 +94,8 @@ final class Discovery implements AutoCloseable {
                 leaderSeenAt = System.nanoTime();
                 hints.clear();
             }
-            List<Target> targets = System.nanoTime() - leaderSeenAt >= leaderTimeout ? allTargets(node, join) : fencedTargets(node);
+            List<Target> targets =
+                    System.nanoTime() - leaderSeenAt >= leaderTimeout ? allTargets(node, join) : fencedTargets(node);
             for (Target target : targets) {
                 if (inFlight.add(target)) {
                     Thread.ofVirtual().name("discovery of " + target.address).start(() -> probeAndPause(target));
@@ -118,7 +127,10 @@ final class Discovery implements AutoCloseable {
         if (other == identity.node()) {
             return;
         }
-        Optional<String> clients = node.images().image().nodes().node(other)
+        Optional<String> clients = node.images()
+                .image()
+                .nodes()
+                .node(other)
                 .flatMap(known -> known.addresses().stream().findFirst())
                 .map(Discovery::format);
         node.address(other).ifPresent(address -> targets.add(new Target(address, false, clients.orElse(""))));
@@ -141,8 +153,15 @@ final class Discovery implements AutoCloseable {
     /** Returns whether anything listens at that address. */
     private boolean probe(Target target) throws InterruptedException {
         try (PeerLinks links = new PeerLinks(() -> ClusterJoin.ANONYMOUS_HELLO, identity.authenticator())) {
-            String address = target.isClientListener ? ClusterJoin.peerAddress(target.address, identity.authenticator()) : target.address;
-            handle(DiscoveryMessage.read(links.request(address, Call.DISCOVER, message(target.expectedAddress).bytes(), RESPONSE_TIMEOUT_MILLIS).get()));
+            String address = target.isClientListener
+                    ? ClusterJoin.peerAddress(target.address, identity.authenticator())
+                    : target.address;
+            handle(DiscoveryMessage.read(links.request(
+                            address,
+                            Call.DISCOVER,
+                            message(target.expectedAddress).bytes(),
+                            RESPONSE_TIMEOUT_MILLIS)
+                    .get()));
             return true;
         } catch (ExecutionException | IOException | RuntimeException e) {
             LOG.trace("no discovery response from {}: {}", target.address, e.toString());
@@ -163,7 +182,9 @@ final class Discovery implements AutoCloseable {
 
     private DiscoveryMessage message(String expectedAddress) {
         ClusterNode node = clusterNode.get();
-        List<String> peers = node == null ? List.of() : node.quorum().members().stream().map(Member::address).toList();
+        List<String> peers = node == null
+                ? List.of()
+                : node.quorum().members().stream().map(Member::address).toList();
         return new DiscoveryMessage(lineage, self.get(), clientAddress(), expectedAddress, peers);
     }
 
@@ -178,14 +199,18 @@ final class Discovery implements AutoCloseable {
             }
         } else if (lineage.equals(other.lineage())) {
             Quorum quorum = node.quorum();
-            if (quorum.members().stream().anyMatch(member -> member.id().equals(other.sender().id()))
+            if (quorum.members().stream()
+                            .anyMatch(
+                                    member -> member.id().equals(other.sender().id()))
                     && !other.sender().id().equals(self.get().id())) {
                 quorum.updateAddress(other.sender());
             }
             if (other.sender().node() != identity.node()) {
                 reachable.put(other.sender().node(), other.sender().address());
             }
-            other.peers().stream().filter(peer -> !peer.equals(identity.peerAddress())).forEach(hints::add);
+            other.peers().stream()
+                    .filter(peer -> !peer.equals(identity.peerAddress()))
+                    .forEach(hints::add);
         } else if (lineage.yieldsTo(other.lineage()) && !isCopyOfALiveNode(node, other.sender())) {
             exclusion.supersededBy(other, lineage.isAncestorOf(other.lineage()));
         }

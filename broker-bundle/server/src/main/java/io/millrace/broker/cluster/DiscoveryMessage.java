@@ -20,7 +20,8 @@ import org.apache.kafka.common.Uuid;
  * @param expectedAddress the missing node's client address in the sender's metadata; empty if unknown
  * @param peers the members' peer addresses, as the sender knows them
  */
-record DiscoveryMessage(Lineage lineage, Member sender, String clientAddress, String expectedAddress, List<String> peers) {
+record DiscoveryMessage(
+        Lineage lineage, Member sender, String clientAddress, String expectedAddress, List<String> peers) {
 
     private static final int MAX_PEERS = 1_000;
 
@@ -58,7 +59,8 @@ record DiscoveryMessage(Lineage lineage, Member sender, String clientAddress, St
         String expected = in.readUTF();
         int count = in.readInt();
         if (count > MAX_PEERS) {
-            throw new IOException("a discovery message lists " + count + " nodes; at most " + MAX_PEERS + " are allowed");
+            throw new IOException(
+                    "a discovery message lists " + count + " nodes; at most " + MAX_PEERS + " are allowed");
         }
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < count; i++) {

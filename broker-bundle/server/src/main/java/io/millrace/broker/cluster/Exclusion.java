@@ -37,7 +37,9 @@ public final class Exclusion {
     static Optional<String> recorded(Path data) {
         Path file = data.resolve(FILE);
         try {
-            return Files.notExists(file) ? Optional.empty() : Optional.of(Files.readString(file).strip());
+            return Files.notExists(file)
+                    ? Optional.empty()
+                    : Optional.of(Files.readString(file).strip());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file + ": " + e, e);
         }
@@ -50,22 +52,28 @@ public final class Exclusion {
 
     /** Excludes this standalone node, because another cluster sends clients to its address. */
     void onAddressConflict(DiscoveryMessage member) {
-        exclude("this node runs standalone at " + member.expectedAddress() + ", where cluster " + member.lineage().clusterId()
-                + " has one of its nodes, so clients would write to two clusters. If its disk was replaced, start it with"
-                + " an empty data directory and --join " + member.clientAddress() + ". If it is meant to be a separate"
+        exclude("this node runs standalone at " + member.expectedAddress() + ", where cluster "
+                + member.lineage().clusterId()
+                + " has one of its nodes, so clients would write to two clusters. If its disk was replaced, start it"
+                + " with an empty data directory and"
+                + " --join"
+                + " " + member.clientAddress() + ". If it is meant to be a separate"
                 + " cluster, give it another address or unregister that node, and delete " + file);
     }
 
     /** @param mayRejoin false if this node was recovered too, independently */
     void supersededBy(DiscoveryMessage recovered, boolean mayRejoin) {
         String where = "node " + recovered.sender().node() + " at " + recovered.clientAddress();
-        exclude(mayRejoin
-                ? "the cluster was recovered without this node and continues on " + where + ". To bring this node back"
-                        + " with its records, run 'millrace cluster recover --rejoin' on its data directory and start it"
-                        + " with --join " + recovered.clientAddress()
-                : "the cluster was recovered twice, and the earlier recovery continues on " + where + ". Start this"
-                        + " node with an empty data directory and --join " + recovered.clientAddress() + "; keep this directory"
-                        + " if clients have written to it since its recovery");
+        exclude(
+                mayRejoin
+                        ? "the cluster was recovered without this node and continues on " + where
+                                + ". To bring this node back with its records, run 'millrace cluster recover --rejoin'"
+                                + " on its data directory and start it with --join " + recovered.clientAddress()
+                        : "the cluster was recovered twice, and the earlier recovery continues on " + where
+                                + ". Start this"
+                                + " node with an empty data directory and --join " + recovered.clientAddress()
+                                + "; keep this directory"
+                                + " if clients have written to it since its recovery");
     }
 
     private synchronized void exclude(String cause) {
@@ -76,7 +84,10 @@ public final class Exclusion {
         try {
             DurableFile.replace(file, cause + "\n");
         } catch (IOException e) {
-            LOG.warn("cannot write {}, so after a restart this node will serve until it detects the conflict again: {}", file, e.toString());
+            LOG.warn(
+                    "cannot write {}, so after a restart this node will serve until it detects the conflict again: {}",
+                    file,
+                    e.toString());
         }
         reason.complete(cause);
     }

@@ -43,7 +43,8 @@ record JoinInfo(Lineage lineage, int freeNodeId, List<String> members, long wall
     }
 
     static JoinInfo read(ByteBuffer bytes) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()));
+        DataInputStream in = new DataInputStream(
+                new ByteArrayInputStream(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()));
         String clusterId = in.readUTF();
         int free = in.readInt();
         List<String> members = new ArrayList<>();

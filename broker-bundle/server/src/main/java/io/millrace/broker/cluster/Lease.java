@@ -32,12 +32,14 @@ final class Lease implements AutoCloseable {
     private final LongSupplier clock;
     /** Confined to the renewal thread. */
     private boolean wasValid;
+
     private volatile LocalLease local = LocalLease.NONE;
     /**
      * Whether a caller has seen the lease as invalid. A lease can expire and be renewed within one heartbeat that waits
      * for a new controller, and that caller must still be notified.
      */
     private volatile boolean seenInvalid;
+
     private volatile boolean closed;
 
     /** @param changed run when this node gains or loses its lease */
@@ -93,7 +95,11 @@ final class Lease implements AutoCloseable {
         }
         if (valid != wasValid || isRegained) {
             wasValid = valid;
-            LOG.info("lease {}", wasValid ? "acquired: this node may lead partitions" : "lost: this node leads no partition until the controller renews it");
+            LOG.info(
+                    "lease {}",
+                    wasValid
+                            ? "acquired: this node may lead partitions"
+                            : "lost: this node leads no partition until the controller renews it");
             changed.run();
         }
         return renewed;

@@ -58,12 +58,14 @@ public record Lineage(String clusterId, List<String> recoveries) {
 
     Lineage recovered(int node, long wallMillis) {
         String id = String.format(Locale.ROOT, "%015d-node-%d", wallMillis, node);
-        return new Lineage(clusterId, Stream.concat(recoveries.stream(), Stream.of(id)).toList());
+        return new Lineage(
+                clusterId, Stream.concat(recoveries.stream(), Stream.of(id)).toList());
     }
 
     /** Returns whether the other lineage equals this one, or descends from it through recoveries. */
     boolean isAncestorOf(Lineage other) {
-        return clusterId.equals(other.clusterId) && recoveries.size() <= other.recoveries.size()
+        return clusterId.equals(other.clusterId)
+                && recoveries.size() <= other.recoveries.size()
                 && recoveries.equals(other.recoveries.subList(0, recoveries.size()));
     }
 
@@ -72,7 +74,8 @@ public record Lineage(String clusterId, List<String> recoveries) {
      * cluster exactly one yields: to its own recovery, or to the earlier of two independent recoveries.
      */
     boolean yieldsTo(Lineage other) {
-        return clusterId.equals(other.clusterId) && !other.isAncestorOf(this)
+        return clusterId.equals(other.clusterId)
+                && !other.isAncestorOf(this)
                 && (isAncestorOf(other) || other.name().compareTo(name()) < 0);
     }
 }

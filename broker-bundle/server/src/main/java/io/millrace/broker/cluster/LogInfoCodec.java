@@ -33,7 +33,9 @@ final class LogInfoCodec {
     }
 
     static byte[] response(Map<PartitionId, ReplicaLogInfo> logs) {
-        int size = logs.values().stream().mapToInt(log -> LOG_BYTES + log.epochs().size() * EPOCH_BYTES).sum();
+        int size = logs.values().stream()
+                .mapToInt(log -> LOG_BYTES + log.epochs().size() * EPOCH_BYTES)
+                .sum();
         ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + size).putInt(logs.size());
         logs.forEach((partition, log) -> {
             partition.write(bytes);
@@ -48,8 +50,15 @@ final class LogInfoCodec {
     static Map<PartitionId, ReplicaLogInfo> readResponse(ByteBuffer bytes) {
         Map<PartitionId, ReplicaLogInfo> logs = new HashMap<>();
         for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
-            logs.put(PartitionId.read(bytes), new ReplicaLogInfo(
-                    bytes.getInt(), bytes.getLong(), bytes.getLong(), epochs(bytes), bytes.get() != 0, bytes.get() != 0));
+            logs.put(
+                    PartitionId.read(bytes),
+                    new ReplicaLogInfo(
+                            bytes.getInt(),
+                            bytes.getLong(),
+                            bytes.getLong(),
+                            epochs(bytes),
+                            bytes.get() != 0,
+                            bytes.get() != 0));
         }
         return logs;
     }

@@ -21,8 +21,10 @@ public final class MembershipMarker {
     public static void requireNone(Path quorum, String clusterId) {
         if (isRecorded(quorum)) {
             throw new IllegalStateException("this node is a member of cluster " + clusterId + ", but its copy of the "
-                    + "cluster's metadata, " + quorum.toAbsolutePath() + ", is missing; run 'millrace cluster "
-                    + "recover --rejoin' and start it with --join, or start it with an empty data directory and --join");
+                    + "cluster's metadata, " + quorum.toAbsolutePath() + ", is missing; run 'millrace cluster"
+                    + " recover --rejoin' and start it with"
+                    + " --join, or start it with an empty"
+                    + " data directory and --join");
         }
     }
 

@@ -56,7 +56,8 @@ public final class NodeClients implements Brokers {
 
     /** Connects as an unauthenticated client. */
     public static KafkaConnection connectPlaintext(NodeImage node) throws IOException {
-        Address address = node.address("PLAINTEXT").orElseThrow(() -> new IOException("node " + node.id() + " has no address"));
+        Address address =
+                node.address("PLAINTEXT").orElseThrow(() -> new IOException("node " + node.id() + " has no address"));
         return KafkaConnection.connect(new InetSocketAddress(address.host(), address.port()));
     }
 
@@ -65,7 +66,8 @@ public final class NodeClients implements Brokers {
         if (!byNode.isEmpty()) {
             ClusterImage image = metadata.image();
             byNode.entrySet().removeIf(node -> {
-                boolean isLive = image.nodes().all().stream().anyMatch(target -> target.epoch() == node.getKey() && !target.fenced());
+                boolean isLive = image.nodes().all().stream()
+                        .anyMatch(target -> target.epoch() == node.getKey() && !target.fenced());
                 if (!isLive) {
                     node.getValue().close();
                 }
@@ -76,7 +78,11 @@ public final class NodeClients implements Brokers {
 
     @Override
     public AbstractResponse send(int node, AbstractRequest request) throws IOException {
-        NodeImage target = metadata.image().nodes().node(node).filter(candidate -> !candidate.fenced()).orElseThrow(() -> new IOException("node " + node + " is fenced or not registered"));
+        NodeImage target = metadata.image()
+                .nodes()
+                .node(node)
+                .filter(candidate -> !candidate.fenced())
+                .orElseThrow(() -> new IOException("node " + node + " is fenced or not registered"));
         Connections connections = byNode.computeIfAbsent(target.epoch(), _ -> new Connections());
         KafkaConnection pooled = connections.idle.poll();
         if (pooled != null) {
@@ -90,7 +96,8 @@ public final class NodeClients implements Brokers {
         return ask(connector.connect(target), connections, request);
     }
 
-    private static AbstractResponse ask(KafkaConnection connection, Connections connections, AbstractRequest request) throws IOException {
+    private static AbstractResponse ask(KafkaConnection connection, Connections connections, AbstractRequest request)
+            throws IOException {
         connections.busy.add(connection);
         try {
             if (connections.isClosed) {

@@ -19,7 +19,14 @@ import org.apache.kafka.common.Uuid;
  * @param storage the evidence of how much data has survived since its last run
  * @param authenticator how nodes authenticate each other
  */
-public record NodeIdentity(String clusterId, int node, Path quorumDirectory, List<Address> clientAddresses, String peerAddress, Supplier<List<Uuid>> logDirs, StorageEvidence storage,
+public record NodeIdentity(
+        String clusterId,
+        int node,
+        Path quorumDirectory,
+        List<Address> clientAddresses,
+        String peerAddress,
+        Supplier<List<Uuid>> logDirs,
+        StorageEvidence storage,
         PeerAuthenticator authenticator) {
 
     /** The highest level of each feature that this release supports. */

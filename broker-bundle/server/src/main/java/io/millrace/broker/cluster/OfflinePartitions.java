@@ -109,7 +109,9 @@ final class OfflinePartitions implements AutoCloseable {
         try {
             while (true) {
                 ClusterImage image = images.image();
-                if (image.topic(topicId).filter(topic -> !image.partition(topic, index).hasLeader()).isEmpty()) {
+                if (image.topic(topicId)
+                        .filter(topic -> !image.partition(topic, index).hasLeader())
+                        .isEmpty()) {
                     return false;
                 }
                 ReplicaLogs logs = ReplicaLogs.fetch(image, List.of(partition), source);
@@ -132,7 +134,9 @@ final class OfflinePartitions implements AutoCloseable {
             List<MetadataRecord> records = new ArrayList<>();
             Set<PartitionId> elected = new HashSet<>();
             List<Runnable> reports = new ArrayList<>();
-            for (PartitionId partition : offline.stream().filter(candidate -> logs.isCurrent(latest, candidate)).toList()) {
+            for (PartitionId partition : offline.stream()
+                    .filter(candidate -> logs.isCurrent(latest, candidate))
+                    .toList()) {
                 TopicImage topic = latest.topic(partition.topic()).orElseThrow();
                 Map<Integer, ReplicaLogInfo> described = logs.of(partition);
                 List<MetadataRecord> clean = UncleanRecovery.of(latest, topic, partition.index(), described);
@@ -163,11 +167,20 @@ final class OfflinePartitions implements AutoCloseable {
         logs.forEach((node, log) -> ends.put(node, log.endOffset()));
         int leader = set.state().leader();
         if (!clean) {
-            LOG.error("{}-{}: unclean leader election of node {}; acknowledged records that it lacks are lost (log end"
-                    + " offsets by node: {})", topic.name(), set.index(), leader, ends);
+            LOG.error(
+                    "{}-{}: unclean leader election of node {}; acknowledged records that it lacks are lost (log end"
+                            + " offsets by node: {})",
+                    topic.name(),
+                    set.index(),
+                    leader,
+                    ends);
         } else if (ends.values().stream().distinct().count() > 1) {
-            LOG.info("{}-{}: node {} elected leader after an unclean shutdown (log end offsets by node: {})",
-                    topic.name(), set.index(), leader, ends);
+            LOG.info(
+                    "{}-{}: node {} elected leader after an unclean shutdown (log end offsets by node: {})",
+                    topic.name(),
+                    set.index(),
+                    leader,
+                    ends);
         }
     }
 

@@ -17,6 +17,6 @@ public record QuorumStatus(int leader, long term, long appliedIndex, List<Replic
      * @param address its peer address, {@code host:port}; empty for a standalone node
      * @param lastIndex the index of its last entry
      */
-    public record Replica(int node, Uuid id, String address, boolean isVoter, long lastIndex, long lastContact, long lastCaughtUp) {
-    }
+    public record Replica(
+            int node, Uuid id, String address, boolean isVoter, long lastIndex, long lastContact, long lastCaughtUp) {}
 }

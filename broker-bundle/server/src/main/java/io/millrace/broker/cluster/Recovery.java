@@ -37,17 +37,26 @@ public final class Recovery {
      */
     public static Recovery of(Path quorum, String clusterId) throws IOException {
         if (Files.notExists(quorum)) {
-            throw new IOException(Rejoin.isPossible(quorum)
-                    ? "this node has no copy of the cluster's metadata (" + quorum + "); recover another node, then run 'millrace cluster recover --rejoin' on this one"
-                    : "this node has never been part of a cluster, so there is nothing to recover");
+            throw new IOException(
+                    Rejoin.isPossible(quorum)
+                            ? "this node has no copy of the cluster's metadata (" + quorum
+                                    + "); recover another node, then run 'millrace cluster recover --rejoin' on this"
+                                    + " one"
+                            : "this node has never been part of a cluster, so there is nothing to recover");
         }
         OfflineCopy copy = OfflineCopy.read(quorum);
-        if (copy.members().stream().noneMatch(member -> member.id().equals(copy.self().id()))) {
-            throw new IOException("this node was never added to its cluster's metadata quorum, or was removed from it; recover another node");
+        if (copy.members().stream()
+                .noneMatch(member -> member.id().equals(copy.self().id()))) {
+            throw new IOException(
+                    "this node was never added to its cluster's metadata quorum, or was removed from it; recover"
+                            + " another node");
         }
         ReplicatedMetadata images = new ReplicatedMetadata((_, _, _) -> {}, (_, _, _) -> {});
         copy.replay(images);
-        return new Recovery(quorum, Lineage.read(quorum.getParent(), clusterId), copy,
+        return new Recovery(
+                quorum,
+                Lineage.read(quorum.getParent(), clusterId),
+                copy,
                 RecoveryPlan.of(images.image(), copy.self().node()));
     }
 
@@ -65,7 +74,9 @@ public final class Recovery {
     }
 
     public List<Member> others() {
-        return copy.members().stream().filter(member -> !member.id().equals(copy.self().id())).toList();
+        return copy.members().stream()
+                .filter(member -> !member.id().equals(copy.self().id()))
+                .toList();
     }
 
     /** Returns the other members whose addresses accept connections. Blocks. */

@@ -22,6 +22,7 @@ public record RecoveryPlan(ClusterImage image, int partitions, List<Offline> off
      * skipped, because clients and the logs of returning nodes still hold them and they must never be reused.
      */
     private static final int SKIPPED_EPOCHS = 100_000;
+
     private static final long SKIPPED_PRODUCER_IDS = 1L << 32;
 
     /**
@@ -34,20 +35,24 @@ public record RecoveryPlan(ClusterImage image, int partitions, List<Offline> off
         // Fence all nodes at once, including the survivor. Fenced one by one, the survivor would leave each ISR to the
         // lost nodes.
         Controller controller = new Controller(last, 0, LeaseTimes.DEFAULT, 0);
-        ClusterImage fenced = last.with(controller.fenceExpired(2 * LeaseTimes.DEFAULT.sessionTimeout()).records());
+        ClusterImage fenced = last.with(
+                controller.fenceExpired(2 * LeaseTimes.DEFAULT.sessionTimeout()).records());
         List<MetadataRecord> skips = new ArrayList<>();
         skips.add(new MetadataRecord.NodeEpochsCounted(fenced.nodes().lastEpoch() + SKIPPED_EPOCHS));
         skips.add(new MetadataRecord.ProducerIdsTaken(fenced.nextProducerId() + SKIPPED_PRODUCER_IDS));
         List<Offline> offline = new ArrayList<>();
         int partitions = 0;
-        for (TopicImage topic : fenced.topics().stream().sorted(Comparator.comparing(TopicImage::name)).toList()) {
+        for (TopicImage topic : fenced.topics().stream()
+                .sorted(Comparator.comparing(TopicImage::name))
+                .toList()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = fenced.partition(topic, index);
                 int epoch = Math.addExact(state.leaderEpoch(), SKIPPED_EPOCHS);
                 skips.add(new MetadataRecord.PartitionSet(topic.id(), index, state.withLeaderEpoch(epoch)));
                 List<Integer> complete = state.presumedComplete();
                 if (!complete.contains(survivor)) {
-                    offline.add(new Offline(topic.name() + "-" + index, state.replicas().contains(survivor), complete));
+                    offline.add(new Offline(
+                            topic.name() + "-" + index, state.replicas().contains(survivor), complete));
                 }
             }
             partitions += topic.partitions();

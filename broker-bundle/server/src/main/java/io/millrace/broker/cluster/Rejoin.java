@@ -31,7 +31,8 @@ public final class Rejoin {
         DurableFile.replace(marker(quorum), "");
         Optional<Path> backup = Optional.empty();
         if (Files.exists(quorum)) {
-            backup = Optional.of(Files.move(quorum, Recovery.backupOf(quorum, wallMillis), StandardCopyOption.ATOMIC_MOVE));
+            backup = Optional.of(
+                    Files.move(quorum, Recovery.backupOf(quorum, wallMillis), StandardCopyOption.ATOMIC_MOVE));
         }
         DurableFile.syncFolder(quorum.getParent());
         Exclusion.clear(quorum.getParent());
@@ -44,13 +45,15 @@ public final class Rejoin {
     }
 
     /** @throws IllegalStateException if no address is given, or the node's data does not belong to that cluster */
-    public static ClusterJoin request(Path quorum, String clusterId, Optional<String> join, PeerAuthenticator authenticator) {
+    public static ClusterJoin request(
+            Path quorum, String clusterId, Optional<String> join, PeerAuthenticator authenticator) {
         String address = join.orElseThrow(() -> new IllegalStateException("this node must rejoin cluster " + clusterId
                 + "; start it with --join and the address of a running node"));
         ClusterJoin result = ClusterJoin.request(address, authenticator);
         Lineage own = Lineage.read(quorum.getParent(), clusterId);
         if (!own.isAncestorOf(result.lineage())) {
-            throw new IllegalStateException("cannot rejoin " + address + ": it belongs to cluster " + result.lineage().name()
+            throw new IllegalStateException("cannot rejoin " + address + ": it belongs to cluster "
+                    + result.lineage().name()
                     + ", but this node's data belongs to " + own.name() + "; join another node, or start this one with"
                     + " an empty data directory");
         }

@@ -42,7 +42,8 @@ final class ReplicaLogs {
      * Blocks until all live replicas have responded, or for about a second. Sends nothing while earlier releases may be
      * running.
      */
-    static ReplicaLogs fetch(ClusterImage image, List<PartitionId> partitions, Source source) throws InterruptedException {
+    static ReplicaLogs fetch(ClusterImage image, List<PartitionId> partitions, Source source)
+            throws InterruptedException {
         ReplicaLogs logs = new ReplicaLogs(image);
         logs.complete = image.nodes().metadataVersion() < MetadataVersion.UNCLEAN_RECOVERY;
         List<Integer> unreachable = new ArrayList<>();
@@ -74,7 +75,8 @@ final class ReplicaLogs {
         Map<Integer, List<PartitionId>> byNode = new HashMap<>();
         for (PartitionId partition : partitions) {
             for (int node : state(partition).replicas()) {
-                if (fetchImage.nodes().isLive(node) && !logs.getOrDefault(partition, Map.of()).containsKey(node)) {
+                if (fetchImage.nodes().isLive(node)
+                        && !logs.getOrDefault(partition, Map.of()).containsKey(node)) {
                     byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(partition);
                 }
             }
@@ -100,8 +102,14 @@ final class ReplicaLogs {
     /** Returns whether the partition state and its replicas' registrations are unchanged since the fetch. */
     boolean isCurrent(ClusterImage latest, PartitionId partition) {
         PartitionState fetched = state(partition);
-        return latest.topic(partition.topic()).filter(topic -> latest.partition(topic, partition.index()).equals(fetched)).isPresent()
-                && fetched.replicas().stream().allMatch(node -> latest.nodes().node(node).equals(fetchImage.nodes().node(node)));
+        return latest.topic(partition.topic())
+                        .filter(topic ->
+                                latest.partition(topic, partition.index()).equals(fetched))
+                        .isPresent()
+                && fetched.replicas().stream()
+                        .allMatch(node -> latest.nodes()
+                                .node(node)
+                                .equals(fetchImage.nodes().node(node)));
     }
 
     /** Returns the logs by node id. */

@@ -7,8 +7,8 @@ import io.millrace.broker.metadata.Images;
 import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.TopicImage;
-import io.millrace.broker.quorum.StateMachine;
 import io.millrace.broker.quorum.Quorum;
+import io.millrace.broker.quorum.StateMachine;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -42,15 +42,12 @@ final class ReplicatedMetadata implements Images, StateMachine {
     }
 
     /** @param version the index of the log entry that produced the image */
-    record VersionedImage(ClusterImage image, long version) {
-    }
+    record VersionedImage(ClusterImage image, long version) {}
 
     /** @param deleted topics that this node may have hosted before it started, and that have been deleted since */
-    record Replayed(VersionedImage current, Set<Uuid> deleted) {
-    }
+    record Replayed(VersionedImage current, Set<Uuid> deleted) {}
 
-    private record Change(VersionedImage before, VersionedImage after, List<MetadataRecord> records) {
-    }
+    private record Change(VersionedImage before, VersionedImage after, List<MetadataRecord> records) {}
 
     private final Listener listener;
     private final LeaderListener leaderListener;
@@ -60,6 +57,7 @@ final class ReplicatedMetadata implements Images, StateMachine {
     private volatile IllegalStateException unreadable;
     /** Guarded by the monitor, as are the fields below. */
     private final Set<Uuid> deleted = new HashSet<>();
+
     private boolean queueing;
     private long publishedVersion;
     private boolean closed;
@@ -89,7 +87,8 @@ final class ReplicatedMetadata implements Images, StateMachine {
                 VersionedImage published = initial;
                 VersionedImage retryFrom = null;
                 while (true) {
-                    Change change = retryFrom == null ? changes.take() : changes.poll(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    Change change =
+                            retryFrom == null ? changes.take() : changes.poll(RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     if (change == null) {
                         retryFrom = tryPublish(new Change(retryFrom, published, null), false) ? null : retryFrom;
                     } else if (change.after.version > initial.version) {
@@ -151,8 +150,10 @@ final class ReplicatedMetadata implements Images, StateMachine {
             }
             awaitPublished(current.version);
         } catch (ExecutionException e) {
-            throw new TimeoutException("the metadata quorum did not commit the change within " + COMMIT_TIMEOUT.toSeconds()
-                    + " s, but may still do so; a majority of the voters must be running", e.getCause());
+            throw new TimeoutException(
+                    "the metadata quorum did not commit the change within " + COMMIT_TIMEOUT.toSeconds()
+                            + " s, but may still do so; a majority of the voters must be running",
+                    e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptException("the node is shutting down", e);
@@ -161,7 +162,8 @@ final class ReplicatedMetadata implements Images, StateMachine {
 
     /** Proposes the records. The future yields true once they are applied, or false if the image had changed. */
     CompletableFuture<Boolean> propose(VersionedImage base, List<MetadataRecord> records) {
-        return quorum.propose(MetadataCodec.encode(base.version, PartitionInvariants.enforce(base.image, records)), COMMIT_TIMEOUT);
+        return quorum.propose(
+                MetadataCodec.encode(base.version, PartitionInvariants.enforce(base.image, records)), COMMIT_TIMEOUT);
     }
 
     @Override
@@ -212,7 +214,10 @@ final class ReplicatedMetadata implements Images, StateMachine {
         if (queueing) {
             changes.add(change);
         } else if (change.records == null) {
-            change.before.image.topics().stream().map(TopicImage::id).filter(id -> change.after.image.topic(id).isEmpty()).forEach(deleted::add);
+            change.before.image.topics().stream()
+                    .map(TopicImage::id)
+                    .filter(id -> change.after.image.topic(id).isEmpty())
+                    .forEach(deleted::add);
         } else {
             for (MetadataRecord record : change.records) {
                 if (record instanceof MetadataRecord.TopicDeleted deletion) {
@@ -230,7 +235,8 @@ final class ReplicatedMetadata implements Images, StateMachine {
     @Override
     public void restore(long index, byte[] snapshot) {
         VersionedImage latest = current;
-        VersionedImage next = new VersionedImage(ClusterImage.EMPTY.with(decode(snapshot)), MetadataCodec.version(snapshot));
+        VersionedImage next =
+                new VersionedImage(ClusterImage.EMPTY.with(decode(snapshot)), MetadataCodec.version(snapshot));
         advance(new Change(latest, next, null));
     }
 

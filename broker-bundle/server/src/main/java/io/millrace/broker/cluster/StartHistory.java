@@ -95,7 +95,8 @@ final class StartHistory {
     private void store() {
         StringBuilder content = new StringBuilder();
         incarnations.forEach(id -> content.append(id).append('\n'));
-        stamped.forEach((directory, id) -> content.append(id).append(' ').append(directory).append('\n'));
+        stamped.forEach((directory, id) ->
+                content.append(id).append(' ').append(directory).append('\n'));
         if (!write(file, content.toString())) {
             try {
                 Files.write(file, new byte[0]);
@@ -118,7 +119,9 @@ final class StartHistory {
 
     private static List<String> lines(Path file) throws IOException {
         try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         } catch (NoSuchFileException _) {
             return List.of();
         }

@@ -41,8 +41,10 @@ public final class StorageEvidence {
         try {
             for (Path logDirectory : store.onlineFolders()) {
                 if (history().isStaleCopy(logDirectory)) {
-                    LOG.error("log directory {} is older than this node's last start, probably restored from a backup; its replicas"
-                            + " will not lead before they have caught up with the others", logDirectory);
+                    LOG.error(
+                            "log directory {} is older than this node's last start, probably restored from a backup;"
+                                    + " its replicas will not lead before they have caught up with the others",
+                            logDirectory);
                     found.addAll(store.partitionsIn(logDirectory));
                 }
             }

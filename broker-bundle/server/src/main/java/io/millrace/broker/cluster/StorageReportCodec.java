@@ -59,8 +59,16 @@ final class StorageReportCodec {
                 incarnations.add(new Uuid(in.readLong(), in.readLong()));
             }
             StorageReport report = new StorageReport(incarnations, partitions(in), partitions(in));
-            return new Registration(base.node(), base.incarnation(), base.addresses(), base.rack(), base.logDirs(),
-                    base.features(), base.previousEpoch(), logCondition, report);
+            return new Registration(
+                    base.node(),
+                    base.incarnation(),
+                    base.addresses(),
+                    base.rack(),
+                    base.logDirs(),
+                    base.features(),
+                    base.previousEpoch(),
+                    logCondition,
+                    report);
         } catch (IOException e) {
             throw new UncheckedIOException("the storage report of node " + base.node() + " is truncated", e);
         }

@@ -46,7 +46,9 @@ public final class UnreportedLoss {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record the result of log recovery in " + directory + ": " + e, e);
         }
-        return Files.exists(lostRecords) ? LogCondition.DAMAGED : Files.exists(uncleanShutdown) ? LogCondition.UNCLEAN : LogCondition.CLEAN;
+        return Files.exists(lostRecords)
+                ? LogCondition.DAMAGED
+                : Files.exists(uncleanShutdown) ? LogCondition.UNCLEAN : LogCondition.CLEAN;
     }
 
     /**
@@ -66,7 +68,8 @@ public final class UnreportedLoss {
                 lostPartitions.write(all);
             }
         } catch (IOException e) {
-            LOG.warn("cannot update {}, so all partitions count as incomplete: {}", lostPartitions.file(), e.toString());
+            LOG.warn(
+                    "cannot update {}, so all partitions count as incomplete: {}", lostPartitions.file(), e.toString());
             record(LogCondition.DAMAGED);
         }
         return Set.copyOf(all.keySet());

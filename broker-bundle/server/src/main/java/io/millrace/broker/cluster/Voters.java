@@ -65,18 +65,22 @@ final class Voters {
 
     /** Returns the next change; empty if none is needed, or no live learner can be promoted. */
     static Optional<Change> next(List<Member> members, IntPredicate registered, IntPredicate live) {
-        Optional<Member> removed = members.stream().filter(member -> !registered.test(member.node())).findFirst();
+        Optional<Member> removed = members.stream()
+                .filter(member -> !registered.test(member.node()))
+                .findFirst();
         if (removed.isPresent()) {
             return Optional.of(new Change(Action.REMOVE, removed.get()));
         }
         List<Member> voters = members.stream().filter(Member::isVoter).toList();
         if (voters.size() > targetCount(members.size())) {
             return voters.stream()
-                    .max(Comparator.comparing((Member voter) -> !live.test(voter.node())).thenComparing(Member::node))
+                    .max(Comparator.comparing((Member voter) -> !live.test(voter.node()))
+                            .thenComparing(Member::node))
                     .map(voter -> new Change(Action.DEMOTE, voter));
         }
         return members.stream()
-                .filter(member -> voters.size() < targetCount(members.size()) && !member.isVoter() && live.test(member.node()))
+                .filter(member ->
+                        voters.size() < targetCount(members.size()) && !member.isVoter() && live.test(member.node()))
                 .findFirst()
                 .map(learner -> new Change(Action.PROMOTE, learner));
     }

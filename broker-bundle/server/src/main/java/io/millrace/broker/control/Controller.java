@@ -44,6 +44,7 @@ public final class Controller {
     private final Set<Integer> restarting = new HashSet<>();
     /** Incarnations that a later registration has listed as its predecessors. Their requests are stale. */
     private final Set<Uuid> predecessors = new HashSet<>();
+
     private ClusterImage image;
     private Leases leases;
 
@@ -61,7 +62,11 @@ public final class Controller {
     /** Advances to the image that is committed up to that index. */
     public void onCommit(ClusterImage next, long nextIndex) {
         for (NodeImage node : next.nodes().all()) {
-            if (node.fenced() && image.nodes().node(node.id()).filter(before -> before.fenced() && before.epoch() == node.epoch()).isEmpty()) {
+            if (node.fenced()
+                    && image.nodes()
+                            .node(node.id())
+                            .filter(before -> before.fenced() && before.epoch() == node.epoch())
+                            .isEmpty()) {
                 fencedAt.put(node.id(), nextIndex);
             }
         }
@@ -119,7 +124,8 @@ public final class Controller {
         leases = leases.renewed(heartbeat.node(), now);
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.NodeFenced(heartbeat.node(), false));
-        records.addAll(electLeaders(id -> id == heartbeat.node() || image.nodes().isLive(id)));
+        records.addAll(
+                electLeaders(id -> id == heartbeat.node() || image.nodes().isLive(id)));
         return Decision.accepted(records);
     }
 
@@ -158,20 +164,31 @@ public final class Controller {
             restarting.add(registration.node());
             // After a full outage the image shows all nodes as running. If they left the ISR one by one, the first
             // would count as lacking records that the others might have committed. Fenced together, all stay eligible.
-            if (!image.nodes().live().stream().allMatch(node -> heartbeatSeen.contains(node) || restarting.contains(node))) {
+            if (!image.nodes().live().stream()
+                    .allMatch(node -> heartbeatSeen.contains(node) || restarting.contains(node))) {
                 return Decision.rejected(Errors.NOT_CONTROLLER);
             }
-            records.addAll(fenceRecords(image.nodes().live().stream().filter(restarting::contains).toList()));
+            records.addAll(fenceRecords(
+                    image.nodes().live().stream().filter(restarting::contains).toList()));
         }
-        registration.storage().incarnations().stream().filter(id -> !id.equals(registration.incarnation())).forEach(predecessors::add);
+        registration.storage().incarnations().stream()
+                .filter(id -> !id.equals(registration.incarnation()))
+                .forEach(predecessors::add);
         ClusterImage stopped = image.with(records);
-        records.add(new MetadataRecord.NodeRegistered(registration.node(), image.nodes().lastEpoch() + 1, registration.incarnation(), registration.addresses(), registration.rack(),
-                registration.logDirs(), registration.features()));
+        records.add(new MetadataRecord.NodeRegistered(
+                registration.node(),
+                image.nodes().lastEpoch() + 1,
+                registration.incarnation(),
+                registration.addresses(),
+                registration.rack(),
+                registration.logDirs(),
+                registration.features()));
         RestartedNode restarted = new RestartedNode(image, registration);
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = stopped.partition(topic, index);
-                LeaderElection election = new LeaderElection(stopped.nodes()::isLive, Replication.minIsr(image, topic, state.establishedReplicaCount()));
+                LeaderElection election = new LeaderElection(
+                        stopped.nodes()::isLive, Replication.minIsr(image, topic, state.establishedReplicaCount()));
                 PartitionState next = restarted.apply(election, topic, index, state);
                 if (!next.equals(state)) {
                     records.add(new MetadataRecord.PartitionSet(topic.id(), index, next));
@@ -205,7 +222,9 @@ public final class Controller {
         for (TopicImage topic : image.topics()) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 PartitionState state = image.partition(topic, partition);
-                PartitionState next = new LeaderElection(live, Replication.minIsr(image, topic, state.establishedReplicaCount())).elect(state);
+                PartitionState next = new LeaderElection(
+                                live, Replication.minIsr(image, topic, state.establishedReplicaCount()))
+                        .elect(state);
                 if (!next.equals(state)) {
                     records.add(new MetadataRecord.PartitionSet(topic.id(), partition, next));
                 }

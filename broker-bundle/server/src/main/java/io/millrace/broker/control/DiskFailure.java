@@ -12,8 +12,7 @@ import java.util.List;
  */
 public final class DiskFailure {
 
-    private DiskFailure() {
-    }
+    private DiskFailure() {}
 
     /**
      * Takes the node out of the ISR and elects another leader.
@@ -21,11 +20,16 @@ public final class DiskFailure {
      * @param failed true if the disk has failed and cannot be read either; false if it is only full
      * @return no records if no other node can lead, because a full disk can still serve reads
      */
-    public static List<MetadataRecord> withdraw(ClusterImage image, TopicImage topic, int partition, int node, boolean failed) {
+    public static List<MetadataRecord> withdraw(
+            ClusterImage image, TopicImage topic, int partition, int node, boolean failed) {
         PartitionState state = image.partition(topic, partition);
-        LeaderElection election = new LeaderElection(id -> id != node && image.nodes().isLive(id), Replication.minIsr(image, topic, state.establishedReplicaCount()));
+        LeaderElection election = new LeaderElection(
+                id -> id != node && image.nodes().isLive(id),
+                Replication.minIsr(image, topic, state.establishedReplicaCount()));
         PartitionState next = failed ? election.electAfterDataLoss(state, node) : election.elect(state);
-        return next.equals(state) || !next.hasLeader() ? List.of() : List.of(new MetadataRecord.PartitionSet(topic.id(), partition, next));
+        return next.equals(state) || !next.hasLeader()
+                ? List.of()
+                : List.of(new MetadataRecord.PartitionSet(topic.id(), partition, next));
     }
 
     /**
@@ -36,7 +40,9 @@ public final class DiskFailure {
      */
     public static List<MetadataRecord> onLogDamage(ClusterImage image, TopicImage topic, int partition, int node) {
         PartitionState state = image.partition(topic, partition);
-        LeaderElection election = new LeaderElection(id -> id != node && image.nodes().isLive(id), Replication.minIsr(image, topic, state.establishedReplicaCount()));
+        LeaderElection election = new LeaderElection(
+                id -> id != node && image.nodes().isLive(id),
+                Replication.minIsr(image, topic, state.establishedReplicaCount()));
         PartitionState next = election.electAfterDataLoss(state, node);
         if (!next.hasLeader()) {
             // A follower that cannot replicate past the damage never joins the ISR, although it may have all committed
@@ -46,7 +52,11 @@ public final class DiskFailure {
             }
             next = election.electAfterUncleanShutdown(state, node);
         }
-        return List.of(new MetadataRecord.PartitionSet(topic.id(), partition,
-                next.leaderEpoch() == state.leaderEpoch() ? next.withLeader(next.leader(), next.isr(), next.elr()) : next));
+        return List.of(new MetadataRecord.PartitionSet(
+                topic.id(),
+                partition,
+                next.leaderEpoch() == state.leaderEpoch()
+                        ? next.withLeader(next.leader(), next.isr(), next.elr())
+                        : next));
     }
 }

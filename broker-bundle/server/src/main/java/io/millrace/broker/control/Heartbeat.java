@@ -6,5 +6,4 @@ package io.millrace.broker.control;
  * @param epoch the broker epoch of the node's registration
  * @param appliedIndex the index of the last metadata that it has applied
  */
-public record Heartbeat(int node, long epoch, long appliedIndex) {
-}
+public record Heartbeat(int node, long epoch, long appliedIndex) {}

@@ -16,8 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class IsrChange {
 
-    private IsrChange() {
-    }
+    private IsrChange() {}
 
     public static Decision decide(ClusterImage image, IsrChangeRequest request) {
         Optional<TopicImage> topic = image.topic(request.topic());
@@ -33,10 +32,13 @@ public final class IsrChange {
             return Decision.rejected(error);
         }
         int minIsr = Replication.minIsr(image, topic.get(), state.establishedReplicaCount());
-        List<Integer> isr = state.replicas().stream().filter(request.isr()::containsKey).toList();
+        List<Integer> isr =
+                state.replicas().stream().filter(request.isr()::containsKey).toList();
         // Bump the partition epoch even if the ISR is unchanged, so that an earlier request still in flight is
         // rejected.
-        return Decision.accepted(List.of(new MetadataRecord.PartitionSet(request.topic(), request.index(),
+        return Decision.accepted(List.of(new MetadataRecord.PartitionSet(
+                request.topic(),
+                request.index(),
                 new LeaderElection(image.nodes()::isLive, minIsr).shrinkOrExpandIsr(state, isr))));
     }
 
@@ -54,9 +56,13 @@ public final class IsrChange {
         if (request.partitionEpoch() < state.partitionEpoch()) {
             return Errors.INVALID_UPDATE_VERSION;
         }
-        if (request.leader() != state.leader() || !request.isr().containsKey(request.leader()) || !state.replicas().containsAll(request.isr().keySet())) {
+        if (request.leader() != state.leader()
+                || !request.isr().containsKey(request.leader())
+                || !state.replicas().containsAll(request.isr().keySet())) {
             return Errors.INVALID_REQUEST;
         }
-        return request.isr().entrySet().stream().allMatch(member -> nodes.isLive(member.getKey(), member.getValue())) ? Errors.NONE : Errors.INELIGIBLE_REPLICA;
+        return request.isr().entrySet().stream().allMatch(member -> nodes.isLive(member.getKey(), member.getValue()))
+                ? Errors.NONE
+                : Errors.INELIGIBLE_REPLICA;
     }
 }

@@ -10,7 +10,14 @@ import org.apache.kafka.common.Uuid;
  * @param leaderBrokerEpoch the broker epoch of the leader
  * @param isr the proposed ISR, with the broker epoch under which each member replicated (KIP-903)
  */
-public record IsrChangeRequest(Uuid topic, int index, int leader, long leaderBrokerEpoch, int leaderEpoch, int partitionEpoch, Map<Integer, Long> isr) {
+public record IsrChangeRequest(
+        Uuid topic,
+        int index,
+        int leader,
+        long leaderBrokerEpoch,
+        int leaderEpoch,
+        int partitionEpoch,
+        Map<Integer, Long> isr) {
 
     public IsrChangeRequest {
         isr = Map.copyOf(isr);

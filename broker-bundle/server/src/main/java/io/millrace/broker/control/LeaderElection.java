@@ -20,7 +20,8 @@ record LeaderElection(IntPredicate live, int minIsr) {
     /** Shrinks the ISR to the live nodes, and elects a leader if needed. Returns the same state if nothing changes. */
     PartitionState elect(PartitionState state) {
         List<Integer> complete = complete(state);
-        List<Integer> isr = new ArrayList<>(state.isr().stream().filter(live::test).toList());
+        List<Integer> isr =
+                new ArrayList<>(state.isr().stream().filter(live::test).toList());
         int leader = state.leader();
         if (!isr.contains(leader)) {
             leader = firstLive(state, isr).or(() -> firstLive(state, complete)).orElse(PartitionState.NO_LEADER);
@@ -39,7 +40,10 @@ record LeaderElection(IntPredicate live, int minIsr) {
     /** Like {@link #elect}, for a node that has lost records: it leaves the ISR, the ELR and the last known ELR. */
     PartitionState electAfterDataLoss(PartitionState state, int node) {
         boolean wasComplete = state.presumedComplete().contains(node);
-        return elect(wasComplete ? withoutIsrAndElr(state, node).withLastKnownElr(without(state.lastKnownElr(), node)) : state);
+        return elect(
+                wasComplete
+                        ? withoutIsrAndElr(state, node).withLastKnownElr(without(state.lastKnownElr(), node))
+                        : state);
     }
 
     /** Like {@link #elect}, for a node that may have lost records undetected: it moves to the last known ELR. */
@@ -47,7 +51,9 @@ record LeaderElection(IntPredicate live, int minIsr) {
         if (!complete(state).contains(node)) {
             return elect(state);
         }
-        return elect(withoutIsrAndElr(state, node).withLastKnownElr(Stream.concat(state.lastKnownElr().stream(), Stream.of(node)).toList()));
+        return elect(withoutIsrAndElr(state, node)
+                .withLastKnownElr(Stream.concat(state.lastKnownElr().stream(), Stream.of(node))
+                        .toList()));
     }
 
     private static PartitionState withoutIsrAndElr(PartitionState state, int node) {
@@ -63,16 +69,22 @@ record LeaderElection(IntPredicate live, int minIsr) {
 
     /** The ELR is empty once the ISR reaches the minimum: records are then acknowledged that other replicas lack. */
     private List<Integer> computeElr(List<Integer> complete, List<Integer> isr) {
-        return isr.size() >= minIsr ? List.of() : complete.stream().filter(node -> !isr.contains(node)).toList();
+        return isr.size() >= minIsr
+                ? List.of()
+                : complete.stream().filter(node -> !isr.contains(node)).toList();
     }
 
     /** Returns the replicas that have every acknowledged record. */
     private static List<Integer> complete(PartitionState state) {
-        return state.replicas().stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).toList();
+        return state.replicas().stream()
+                .filter(node -> state.isr().contains(node) || state.elr().contains(node))
+                .toList();
     }
 
     private Optional<Integer> firstLive(PartitionState state, List<Integer> candidates) {
-        return state.replicas().stream().filter(node -> candidates.contains(node) && live.test(node)).findFirst();
+        return state.replicas().stream()
+                .filter(node -> candidates.contains(node) && live.test(node))
+                .findFirst();
     }
 
     private static List<Integer> without(List<Integer> nodes, int node) {

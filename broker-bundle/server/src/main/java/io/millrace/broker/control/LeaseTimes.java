@@ -14,7 +14,8 @@ public record LeaseTimes(long heartbeatInterval, long selfFenceTimeout, long ses
 
     public LeaseTimes {
         if (heartbeatInterval < 1 || selfFenceTimeout <= heartbeatInterval || sessionTimeout <= selfFenceTimeout) {
-            throw new IllegalArgumentException("invalid lease times: heartbeat interval " + heartbeatInterval + " ms, self-fence timeout " + selfFenceTimeout + " ms, session timeout " + sessionTimeout
+            throw new IllegalArgumentException("invalid lease times: heartbeat interval " + heartbeatInterval
+                    + " ms, self-fence timeout " + selfFenceTimeout + " ms, session timeout " + sessionTimeout
                     + " ms; each must be longer than the one before");
         }
     }

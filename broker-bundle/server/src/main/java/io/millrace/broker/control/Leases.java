@@ -47,7 +47,10 @@ final class Leases {
     }
 
     List<Integer> expired(long now) {
-        return expiries.entrySet().stream().filter(lease -> lease.getValue() <= now).map(Map.Entry::getKey).toList();
+        return expiries.entrySet().stream()
+                .filter(lease -> lease.getValue() <= now)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the next expiry time; {@link Long#MAX_VALUE} if there is no lease. */

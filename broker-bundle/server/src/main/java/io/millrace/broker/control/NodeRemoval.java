@@ -16,17 +16,19 @@ public final class NodeRemoval {
 
     /** The kind of the shared values that list the log directories of unregistered nodes. */
     private static final String REMOVED_DIRECTORY = "removed-log-directory";
+
     private static final byte[] PRESENT = {};
 
-    private NodeRemoval() {
-    }
+    private NodeRemoval() {}
 
     /**
      * @throws BrokerIdNotRegisteredException if the node is not registered
      * @throws InvalidRequestException if it is running, or is the last node known to have all records of a partition
      */
     public static List<MetadataRecord> of(ClusterImage image, int node) {
-        NodeImage removed = image.nodes().node(node).orElseThrow(() -> new BrokerIdNotRegisteredException("node " + node + " is not registered"));
+        NodeImage removed = image.nodes()
+                .node(node)
+                .orElseThrow(() -> new BrokerIdNotRegisteredException("node " + node + " is not registered"));
         if (!removed.fenced()) {
             throw new InvalidRequestException("node " + node + " is running; stop it first");
         }
@@ -36,39 +38,50 @@ public final class NodeRemoval {
                 PartitionState state = image.partition(topic, index);
                 if (state.replicas().contains(node)) {
                     requireOtherCopy(state, node, topic.name() + "-" + index);
-                    boolean hasSpareNode = !state.replicas().containsAll(image.nodes().live());
+                    boolean hasSpareNode =
+                            !state.replicas().containsAll(image.nodes().live());
                     // Without an explicit replication factor the replica count follows the cluster's size, and
                     // ReplicaExpansion restores it.
-                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, without(state, node, hasSpareNode || !image.followsNodes(topic))));
+                    records.add(new MetadataRecord.PartitionSet(
+                            topic.id(), index, without(state, node, hasSpareNode || !image.followsNodes(topic))));
                 }
             }
         }
-        removed.logDirs().forEach(id -> records.add(new MetadataRecord.ValueSet(REMOVED_DIRECTORY, id.toString(), PRESENT)));
+        removed.logDirs()
+                .forEach(id -> records.add(new MetadataRecord.ValueSet(REMOVED_DIRECTORY, id.toString(), PRESENT)));
         records.add(new MetadataRecord.NodeRemoved(node));
         return records;
     }
 
     /** Returns whether an unregistered node's disk returns under an id that now belongs to another node. */
     static boolean isReplaced(ClusterImage image, Registration registration) {
-        List<Uuid> current = image.nodes().node(registration.node()).map(NodeImage::logDirs).orElse(registration.logDirs());
+        List<Uuid> current =
+                image.nodes().node(registration.node()).map(NodeImage::logDirs).orElse(registration.logDirs());
         return registration.logDirs().stream().noneMatch(current::contains)
-                && registration.logDirs().stream().anyMatch(id -> image.values().of(REMOVED_DIRECTORY).containsKey(id.toString()));
+                && registration.logDirs().stream()
+                        .anyMatch(id -> image.values().of(REMOVED_DIRECTORY).containsKey(id.toString()));
     }
 
     private static void requireOtherCopy(PartitionState state, int node, String partition) {
         if (state.replicas().size() == 1) {
-            throw new InvalidRequestException("node " + node + " has records of " + partition + " that no other node has; start it, or delete the topic");
+            throw new InvalidRequestException("node " + node + " has records of " + partition
+                    + " that no other node has; start it, or delete the topic");
         }
         if (state.presumedComplete().equals(List.of(node))) {
-            throw new InvalidRequestException("node " + node + " may have records of " + partition + " that no other node has; start it, or discard those"
+            throw new InvalidRequestException("node " + node + " may have records of " + partition
+                    + " that no other node has; start it, or discard those"
                     + " records with 'millrace cluster elect --unclean'");
         }
     }
 
     /** @param replaced whether the id stays in the assignment, for {@link ReplicaReplacement} */
     private static PartitionState without(PartitionState state, int node, boolean replaced) {
-        PartitionState ineligible = state.withIsr(except(state.isr(), node), except(state.elr(), node)).withLastKnownElr(except(state.lastKnownElr(), node));
-        return replaced ? ineligible : ineligible.withReplicas(except(state.replicas(), node), except(state.adding(), node), except(state.removing(), node));
+        PartitionState ineligible = state.withIsr(except(state.isr(), node), except(state.elr(), node))
+                .withLastKnownElr(except(state.lastKnownElr(), node));
+        return replaced
+                ? ineligible
+                : ineligible.withReplicas(
+                        except(state.replicas(), node), except(state.adding(), node), except(state.removing(), node));
     }
 
     private static List<Integer> except(List<Integer> nodes, int removed) {

@@ -42,8 +42,8 @@ public final class PartitionInvariants {
             after.topic(partition.topic()).ifPresent(topic -> {
                 PartitionState proposed = after.partition(topic, partition.index());
                 PartitionState previous = state(before, partition).orElseThrow();
-                PartitionState next =
-                        enforce(previous, proposed, Replication.minIsr(after, topic, proposed.establishedReplicaCount()));
+                PartitionState next = enforce(
+                        previous, proposed, Replication.minIsr(after, topic, proposed.establishedReplicaCount()));
                 if (!next.equals(proposed)) {
                     corrected.add(new PartitionSet(topic.id(), partition.index(), next));
                 }

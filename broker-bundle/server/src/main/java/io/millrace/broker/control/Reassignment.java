@@ -17,8 +17,7 @@ import java.util.stream.Stream;
  */
 public final class Reassignment {
 
-    private Reassignment() {
-    }
+    private Reassignment() {}
 
     /**
      * Starts a reassignment, after cancelling any that is in progress.
@@ -32,8 +31,10 @@ public final class Reassignment {
 
     /** @param current the replicas that stay at least until the new ones are in sync */
     static PartitionState begin(PartitionState state, List<Integer> current, List<Integer> target) {
-        List<Integer> adding = target.stream().filter(node -> !current.contains(node)).toList();
-        List<Integer> removing = current.stream().filter(node -> !target.contains(node)).toList();
+        List<Integer> adding =
+                target.stream().filter(node -> !current.contains(node)).toList();
+        List<Integer> removing =
+                current.stream().filter(node -> !target.contains(node)).toList();
         List<Integer> all = Stream.concat(target.stream(), removing.stream()).toList();
         return state.withReplicas(all, adding, removing);
     }
@@ -53,14 +54,20 @@ public final class Reassignment {
      */
     public static PartitionState cancelled(ClusterImage image, TopicImage topic, int index) {
         PartitionState state = image.partition(topic, index);
-        List<Integer> original = state.replicas().stream().filter(node -> !state.adding().contains(node)).toList();
+        List<Integer> original = state.replicas().stream()
+                .filter(node -> !state.adding().contains(node))
+                .toList();
         List<Integer> complete = state.presumedComplete();
         boolean needed = state.adding().contains(state.leader())
-                || original.stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).count()
+                || original.stream()
+                                .filter(node -> state.isr().contains(node)
+                                        || state.elr().contains(node))
+                                .count()
                         < Replication.minIsr(image, topic, original.size());
         // If no replica is known to be complete, any of them may have the longest log.
         List<Integer> retained = state.replicas().stream()
-                .filter(node -> original.contains(node) || needed && (complete.isEmpty() || complete.contains(node))).toList();
+                .filter(node -> original.contains(node) || needed && (complete.isEmpty() || complete.contains(node)))
+                .toList();
         return begin(state, retained, original);
     }
 
@@ -83,14 +90,24 @@ public final class Reassignment {
     }
 
     private static Optional<PartitionState> complete(ClusterImage image, TopicImage topic, PartitionState state) {
-        List<Integer> retained = state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
+        List<Integer> retained = state.replicas().stream()
+                .filter(node -> !state.removing().contains(node))
+                .toList();
         List<Integer> isr = state.isr().stream().filter(retained::contains).toList();
         if (isr.size() < Replication.minIsr(image, topic, retained.size())) {
             return Optional.empty();
         }
         boolean keepsLeader = retained.contains(state.leader());
-        int leader = keepsLeader ? state.leader() : retained.stream().filter(isr::contains).filter(image::isLive).findFirst().orElse(PartitionState.NO_LEADER);
+        int leader = keepsLeader
+                ? state.leader()
+                : retained.stream()
+                        .filter(isr::contains)
+                        .filter(image::isLive)
+                        .findFirst()
+                        .orElse(PartitionState.NO_LEADER);
         PartitionState done = state.withReplicas(retained, List.of(), List.of());
-        return leader == PartitionState.NO_LEADER ? Optional.empty() : Optional.of(keepsLeader ? done : done.withLeader(leader, done.isr(), done.elr()));
+        return leader == PartitionState.NO_LEADER
+                ? Optional.empty()
+                : Optional.of(keepsLeader ? done : done.withLeader(leader, done.isr(), done.elr()));
     }
 }

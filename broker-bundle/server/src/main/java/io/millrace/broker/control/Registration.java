@@ -12,12 +12,27 @@ import org.apache.kafka.common.Uuid;
  * @param logCondition the worst condition of its logs over all starts since its last acknowledged registration. It
  *     applies to all partitions except those that {@code storage} lists as lost
  */
-public record Registration(int node, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
-        long previousEpoch, LogCondition logCondition, StorageReport storage) {
+public record Registration(
+        int node,
+        Uuid incarnation,
+        List<Address> addresses,
+        String rack,
+        List<Uuid> logDirs,
+        Map<String, Short> features,
+        long previousEpoch,
+        LogCondition logCondition,
+        StorageReport storage) {
 
     /** Creates the registration of a release that sends no storage report. */
-    public Registration(int node, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
-            long previousEpoch, LogCondition logCondition) {
+    public Registration(
+            int node,
+            Uuid incarnation,
+            List<Address> addresses,
+            String rack,
+            List<Uuid> logDirs,
+            Map<String, Short> features,
+            long previousEpoch,
+            LogCondition logCondition) {
         this(node, incarnation, addresses, rack, logDirs, features, previousEpoch, logCondition, StorageReport.NONE);
     }
 

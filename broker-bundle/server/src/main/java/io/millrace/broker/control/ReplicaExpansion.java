@@ -17,8 +17,7 @@ public final class ReplicaExpansion {
 
     private static final int BATCH_SIZE = 200;
 
-    private ReplicaExpansion() {
-    }
+    private ReplicaExpansion() {}
 
     /** Returns the next batch of reassignments. The new replicas join the ISR once they have caught up. */
     public static List<MetadataRecord> next(ClusterImage image) {
@@ -33,7 +32,8 @@ public final class ReplicaExpansion {
         return records;
     }
 
-    private static void expand(ClusterImage image, Placement placement, int factor, boolean internal, List<MetadataRecord> records) {
+    private static void expand(
+            ClusterImage image, Placement placement, int factor, boolean internal, List<MetadataRecord> records) {
         for (TopicImage topic : image.topics()) {
             if (topic.isInternal() != internal || !image.followsNodes(topic)) {
                 continue;
@@ -41,7 +41,10 @@ public final class ReplicaExpansion {
             for (int index = 0; index < topic.partitions() && records.size() < BATCH_SIZE; index++) {
                 PartitionState state = image.partition(topic, index);
                 if (state.replicas().size() < factor && !Reassignment.isInProgress(state) && state.hasLeader()) {
-                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, Reassignment.begin(state, state.replicas(), placement.expand(state.replicas(), factor))));
+                    records.add(new MetadataRecord.PartitionSet(
+                            topic.id(),
+                            index,
+                            Reassignment.begin(state, state.replicas(), placement.expand(state.replicas(), factor))));
                 }
             }
         }

@@ -48,16 +48,22 @@ public final class ReplicaReplacement {
 
     private static PartitionState replaced(ClusterImage image, TopicImage topic, int index, Placement placement) {
         PartitionState state = image.partition(topic, index);
-        List<Integer> assigned =
-                state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
-        List<Integer> staying = assigned.stream().filter(node -> image.nodes().node(node).isPresent()).toList();
-        List<Integer> target =
-                new ArrayList<>(placement.expand(staying.isEmpty() ? List.of(state.leader()) : staying, assigned.size()));
+        List<Integer> assigned = state.replicas().stream()
+                .filter(node -> !state.removing().contains(node))
+                .toList();
+        List<Integer> staying = assigned.stream()
+                .filter(node -> image.nodes().node(node).isPresent())
+                .toList();
+        List<Integer> target = new ArrayList<>(
+                placement.expand(staying.isEmpty() ? List.of(state.leader()) : staying, assigned.size()));
         if (target.size() == staying.size()) {
             return state;
         }
         // Unregistered replicas stay in the assignment until a node is available to replace them.
-        assigned.stream().filter(node -> !staying.contains(node)).limit(assigned.size() - target.size()).forEach(target::add);
+        assigned.stream()
+                .filter(node -> !staying.contains(node))
+                .limit(assigned.size() - target.size())
+                .forEach(target::add);
         return Reassignment.begin(image, topic, index, target);
     }
 }

@@ -53,7 +53,9 @@ final class RestartedNode {
         }
         if (state.replicas().size() == 1) {
             // No other replica can have more, but the node's former disk may still exist.
-            return lostAllDirectories && hasLastKnownElr ? election.electAfterDataLoss(state, node) : election.elect(state);
+            return lostAllDirectories && hasLastKnownElr
+                    ? election.electAfterDataLoss(state, node)
+                    : election.elect(state);
         }
         return switch (logCondition(new TopicPartition(topic.name(), index))) {
             case CLEAN -> election.elect(state);
@@ -73,11 +75,16 @@ final class RestartedNode {
     private LogCondition logCondition(TopicPartition partition) {
         StorageReport storage = registration.storage();
         boolean present = storage.present().contains(partition);
-        if (restored || lostAllDirectories || lostDirectory && !present || storage.lost().contains(partition)) {
+        if (restored
+                || lostAllDirectories
+                || lostDirectory && !present
+                || storage.lost().contains(partition)) {
             return LogCondition.DAMAGED;
         }
         // A node may stop before it has created the log of a new partition, so a missing log proves no loss.
         boolean verified = present && !storage.incarnations().isEmpty();
-        return registration.logCondition() == LogCondition.CLEAN && !verified ? LogCondition.UNCLEAN : registration.logCondition();
+        return registration.logCondition() == LogCondition.CLEAN && !verified
+                ? LogCondition.UNCLEAN
+                : registration.logCondition();
     }
 }

@@ -33,13 +33,18 @@ public final class UncleanLeaderElection {
             return clean;
         }
         Map<Integer, ReplicaLogInfo> current = UncleanRecovery.current(image, state, logs);
-        List<Integer> running = state.replicas().stream().filter(image.nodes()::isLive).toList();
+        List<Integer> running =
+                state.replicas().stream().filter(image.nodes()::isLive).toList();
         Optional<Integer> longest = UncleanRecovery.best(
                 running.stream().filter(current::containsKey).toList(),
-                UncleanRecovery.byLength(current).thenComparing(node -> !current.get(node).damaged()));
-        return longest.or(() -> running.stream().findFirst())
+                UncleanRecovery.byLength(current)
+                        .thenComparing(node -> !current.get(node).damaged()));
+        return longest
+                .or(() -> running.stream().findFirst())
                 .<MetadataRecord>map(leader -> new MetadataRecord.PartitionSet(
-                        topic.id(), index, state.withLeader(leader, List.of(leader), List.of()).withLastKnownElr(List.of())))
+                        topic.id(),
+                        index,
+                        state.withLeader(leader, List.of(leader), List.of()).withLastKnownElr(List.of())))
                 .stream()
                 .toList();
     }

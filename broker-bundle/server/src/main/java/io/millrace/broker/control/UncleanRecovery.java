@@ -36,15 +36,17 @@ public final class UncleanRecovery {
             return List.of();
         }
         return leader(state, current(image, state, logs))
-                .<MetadataRecord>map(leader ->
-                        new MetadataRecord.PartitionSet(topic.id(), index, state.withLeader(leader, List.of(leader), state.elr())))
+                .<MetadataRecord>map(leader -> new MetadataRecord.PartitionSet(
+                        topic.id(), index, state.withLeader(leader, List.of(leader), state.elr())))
                 .stream()
                 .toList();
     }
 
     private static Optional<Integer> leader(PartitionState state, Map<Integer, ReplicaLogInfo> logs) {
-        List<Integer> described = state.replicas().stream().filter(logs::containsKey).toList();
-        List<Integer> compared = described.stream().filter(state.lastKnownElr()::contains).toList();
+        List<Integer> described =
+                state.replicas().stream().filter(logs::containsKey).toList();
+        List<Integer> compared =
+                described.stream().filter(state.lastKnownElr()::contains).toList();
         boolean writeCaching = compared.stream().anyMatch(node -> logs.get(node).writeCaching());
         if (compared.size() < (writeCaching ? state.presumedComplete().size() : requiredLogs(state))) {
             return Optional.empty();
@@ -74,7 +76,8 @@ public final class UncleanRecovery {
     static Map<Integer, ReplicaLogInfo> current(
             ClusterImage image, PartitionState state, Map<Integer, ReplicaLogInfo> logs) {
         return logs.entrySet().stream()
-                .filter(log -> image.nodes().isLive(log.getKey()) && log.getValue().leaderEpoch() == state.leaderEpoch())
+                .filter(log ->
+                        image.nodes().isLive(log.getKey()) && log.getValue().leaderEpoch() == state.leaderEpoch())
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 

@@ -17,7 +17,14 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param renewers the principals that may renew it, besides the owner
  * @param maxTimestamp the end of its maximum lifetime, beyond which it cannot be renewed
  */
-public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long issuedAt, long maxTimestamp, long expiresAt) {
+public record DelegationToken(
+        String id,
+        KafkaPrincipal owner,
+        KafkaPrincipal requester,
+        List<KafkaPrincipal> renewers,
+        long issuedAt,
+        long maxTimestamp,
+        long expiresAt) {
 
     static final String KIND = "delegation-token";
     /** The version of Kafka's message that encodes tokens in the metadata. */
@@ -41,15 +48,26 @@ public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal re
     }
 
     DelegationToken withExpiry(long expiry) {
-        return new DelegationToken(id, owner, requester, renewers, issuedAt, maxTimestamp, Math.min(maxTimestamp, expiry));
+        return new DelegationToken(
+                id, owner, requester, renewers, issuedAt, maxTimestamp, Math.min(maxTimestamp, expiry));
     }
 
     /** Returns the token as it is described to clients, without the HMAC. */
     public DescribedDelegationToken described() {
-        return new DescribedDelegationToken().setTokenId(id).setPrincipalType(owner.getPrincipalType()).setPrincipalName(owner.getName())
-                .setTokenRequesterPrincipalType(requester.getPrincipalType()).setTokenRequesterPrincipalName(requester.getName())
-                .setRenewers(renewers.stream().map(renewer -> new DescribedDelegationTokenRenewer().setPrincipalType(renewer.getPrincipalType()).setPrincipalName(renewer.getName())).toList())
-                .setIssueTimestamp(issuedAt).setMaxTimestamp(maxTimestamp).setExpiryTimestamp(expiresAt);
+        return new DescribedDelegationToken()
+                .setTokenId(id)
+                .setPrincipalType(owner.getPrincipalType())
+                .setPrincipalName(owner.getName())
+                .setTokenRequesterPrincipalType(requester.getPrincipalType())
+                .setTokenRequesterPrincipalName(requester.getName())
+                .setRenewers(renewers.stream()
+                        .map(renewer -> new DescribedDelegationTokenRenewer()
+                                .setPrincipalType(renewer.getPrincipalType())
+                                .setPrincipalName(renewer.getName()))
+                        .toList())
+                .setIssueTimestamp(issuedAt)
+                .setMaxTimestamp(maxTimestamp)
+                .setExpiryTimestamp(expiresAt);
     }
 
     ValueSet record() {
@@ -64,9 +82,15 @@ public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal re
         ByteBuffer bytes = ByteBuffer.wrap(value);
         short version = bytes.getShort();
         DescribedDelegationToken token = new DescribedDelegationToken(new ByteBufferAccessor(bytes), version);
-        return new DelegationToken(token.tokenId(), new KafkaPrincipal(token.principalType(), token.principalName()),
+        return new DelegationToken(
+                token.tokenId(),
+                new KafkaPrincipal(token.principalType(), token.principalName()),
                 new KafkaPrincipal(token.tokenRequesterPrincipalType(), token.tokenRequesterPrincipalName()),
-                token.renewers().stream().map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName())).toList(),
-                token.issueTimestamp(), token.maxTimestamp(), token.expiryTimestamp());
+                token.renewers().stream()
+                        .map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName()))
+                        .toList(),
+                token.issueTimestamp(),
+                token.maxTimestamp(),
+                token.expiryTimestamp());
     }
 }

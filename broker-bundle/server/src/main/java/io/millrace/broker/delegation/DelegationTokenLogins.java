@@ -23,7 +23,9 @@ public record DelegationTokenLogins(DelegationTokens tokens, Supplier<ClusterIma
             callback.tokenOwner(valid.owner().getName());
             callback.tokenExpiryTimestamp(valid.expiresAt());
             try {
-                callback.scramCredential(new ScramFormatter(mechanism).generateCredential(Base64.getEncoder().encodeToString(tokens.hmac(id)), mechanism.minIterations()));
+                callback.scramCredential(new ScramFormatter(mechanism)
+                        .generateCredential(
+                                Base64.getEncoder().encodeToString(tokens.hmac(id)), mechanism.minIterations()));
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException(e);
             }

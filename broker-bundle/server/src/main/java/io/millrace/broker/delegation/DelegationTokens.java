@@ -28,6 +28,7 @@ public final class DelegationTokens {
 
     /** Any authenticated user can create tokens, and every node keeps all of them in memory. */
     static final int MAX_PER_REQUESTER = 1_000;
+
     private static final String ALGORITHM = "HmacSHA512";
 
     private final SecretKeySpec key;
@@ -47,14 +48,18 @@ public final class DelegationTokens {
 
     /** @param settings the node's settings by name */
     public static DelegationTokens fromSettings(Map<String, String> settings) {
-        return new DelegationTokens(settings.getOrDefault("delegation.token.secret.key", "").strip(), Long.parseLong(settings.get("delegation.token.max.lifetime.ms")),
+        return new DelegationTokens(
+                settings.getOrDefault("delegation.token.secret.key", "").strip(),
+                Long.parseLong(settings.get("delegation.token.max.lifetime.ms")),
                 Long.parseLong(settings.get("delegation.token.expiry.time.ms")));
     }
 
     /** @throws DelegationTokenDisabledException if no secret key is configured */
     public void checkEnabled() {
         if (key == null) {
-            throw new DelegationTokenDisabledException("delegation tokens are disabled; set delegation.token.secret.key to a long random string and restart");
+            throw new DelegationTokenDisabledException(
+                    "delegation tokens are disabled; set delegation.token.secret.key to a long random string and"
+                            + " restart");
         }
     }
 
@@ -71,7 +76,9 @@ public final class DelegationTokens {
 
     /** Returns the tokens that have not expired. */
     public List<DelegationToken> all(ClusterImage image, long now) {
-        return key == null ? List.of() : stored(image).filter(token -> !token.isExpired(now)).toList();
+        return key == null
+                ? List.of()
+                : stored(image).filter(token -> !token.isExpired(now)).toList();
     }
 
     private static Stream<DelegationToken> stored(ClusterImage image) {
@@ -80,8 +87,11 @@ public final class DelegationTokens {
 
     /** Returns the token if it exists and has not expired. */
     public Optional<DelegationToken> valid(ClusterImage image, String id, long now) {
-        return key == null ? Optional.empty()
-                : Optional.ofNullable(image.values().of(DelegationToken.KIND).get(id)).map(DelegationToken::read).filter(token -> !token.isExpired(now));
+        return key == null
+                ? Optional.empty()
+                : Optional.ofNullable(image.values().of(DelegationToken.KIND).get(id))
+                        .map(DelegationToken::read)
+                        .filter(token -> !token.isExpired(now));
     }
 
     /**
@@ -89,14 +99,27 @@ public final class DelegationTokens {
      *
      * @param lifetimeMs the requested lifetime in milliseconds; 0 or less for the maximum
      */
-    public DelegationToken create(ClusterImage image, String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long lifetimeMs, long now) {
+    public DelegationToken create(
+            ClusterImage image,
+            String id,
+            KafkaPrincipal owner,
+            KafkaPrincipal requester,
+            List<KafkaPrincipal> renewers,
+            long lifetimeMs,
+            long now) {
         checkEnabled();
         // A client with the token authenticates as the User of that name, whatever the owner's principal type was.
-        if (!Stream.concat(Stream.of(owner), renewers.stream()).allMatch(candidate -> candidate.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))) {
-            throw new InvalidPrincipalTypeException("owners and renewers of delegation tokens must be of type User, such as User:ann");
+        if (!Stream.concat(Stream.of(owner), renewers.stream())
+                .allMatch(candidate -> candidate.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))) {
+            throw new InvalidPrincipalTypeException(
+                    "owners and renewers of delegation tokens must be of type User, such as User:ann");
         }
-        if (all(image, now).stream().filter(token -> token.requester().equals(requester)).count() >= MAX_PER_REQUESTER) {
-            throw new PolicyViolationException(requester + " already has " + MAX_PER_REQUESTER + " delegation tokens, the maximum; expire some, or wait until they expire");
+        if (all(image, now).stream()
+                        .filter(token -> token.requester().equals(requester))
+                        .count()
+                >= MAX_PER_REQUESTER) {
+            throw new PolicyViolationException(requester + " already has " + MAX_PER_REQUESTER
+                    + " delegation tokens, the maximum; expire some, or wait until they expire");
         }
         long end = after(now, lifetimeMs > 0 ? Math.min(lifetimeMs, maxLifetimeMs) : maxLifetimeMs);
         return new DelegationToken(id, owner, requester, renewers, now, end, Math.min(end, after(now, expiryTimeMs)));
@@ -104,7 +127,8 @@ public final class DelegationTokens {
 
     /** @param periodMs the validity from now, in milliseconds; 0 or less for the configured expiry time */
     public DelegationToken renew(ClusterImage image, byte[] hmac, KafkaPrincipal principal, long periodMs, long now) {
-        return findManaged(image, hmac, principal, now).withExpiry(after(now, periodMs > 0 ? Math.min(periodMs, expiryTimeMs) : expiryTimeMs));
+        return findManaged(image, hmac, principal, now)
+                .withExpiry(after(now, periodMs > 0 ? Math.min(periodMs, expiryTimeMs) : expiryTimeMs));
     }
 
     /** @param periodMs the validity from now, in milliseconds; may be 0 */
@@ -119,13 +143,16 @@ public final class DelegationTokens {
     /** Returns the token with that HMAC, if the principal may renew or expire it. */
     public DelegationToken findManaged(ClusterImage image, byte[] hmac, KafkaPrincipal principal, long now) {
         checkEnabled();
-        DelegationToken token = stored(image).filter(candidate -> MessageDigest.isEqual(hmac(candidate.id()), hmac)).findFirst()
+        DelegationToken token = stored(image)
+                .filter(candidate -> MessageDigest.isEqual(hmac(candidate.id()), hmac))
+                .findFirst()
                 .orElseThrow(() -> new DelegationTokenNotFoundException("no delegation token has that HMAC"));
         if (token.isExpired(now)) {
             throw new DelegationTokenExpiredException("delegation token " + token.id() + " has expired");
         }
         if (!token.isManagedBy(principal)) {
-            throw new DelegationTokenOwnerMismatchException(principal + " is neither owner nor renewer of delegation token " + token.id());
+            throw new DelegationTokenOwnerMismatchException(
+                    principal + " is neither owner nor renewer of delegation token " + token.id());
         }
         return token;
     }
@@ -145,11 +172,17 @@ public final class DelegationTokens {
     }
 
     private static List<ValueSet> expiredRemovals(ClusterImage image, DelegationToken except, long now) {
-        return stored(image).filter(candidate -> candidate.isExpired(now) && !candidate.id().equals(except.id())).map(DelegationToken::removal).toList();
+        return stored(image)
+                .filter(candidate -> candidate.isExpired(now) && !candidate.id().equals(except.id()))
+                .map(DelegationToken::removal)
+                .toList();
     }
 
     /** Returns the records that remove all tokens of a deleted user. */
     public static List<ValueSet> removalOf(ClusterImage image, String user) {
-        return stored(image).filter(token -> token.owner().equals(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user))).map(DelegationToken::removal).toList();
+        return stored(image)
+                .filter(token -> token.owner().equals(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user)))
+                .map(DelegationToken::removal)
+                .toList();
     }
 }

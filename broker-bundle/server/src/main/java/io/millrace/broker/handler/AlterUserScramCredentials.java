@@ -32,7 +32,8 @@ final class AlterUserScramCredentials implements Handler {
     @Override
     public Answer handle(Call call) {
         call.checkCluster(AclOperation.ALTER);
-        AlterUserScramCredentialsRequestData request = call.as(AlterUserScramCredentialsRequest.class).data();
+        AlterUserScramCredentialsRequestData request =
+                call.as(AlterUserScramCredentialsRequest.class).data();
         AtomicReference<UserChanges> changes = new AtomicReference<>();
         metadata.decide(image -> {
             changes.set(UserChanges.of(request, image));
@@ -43,8 +44,15 @@ final class AlterUserScramCredentials implements Handler {
             if (error == null) {
                 call.did("change the password of " + user);
             }
-            AlterUserScramCredentialsResult result = new AlterUserScramCredentialsResult().setUser(user).setErrorMessage(null);
-            response.results().add(error == null ? result : result.setErrorCode(Errors.forException(error).code()).setErrorMessage(error.getMessage()));
+            AlterUserScramCredentialsResult result =
+                    new AlterUserScramCredentialsResult().setUser(user).setErrorMessage(null);
+            response.results()
+                    .add(
+                            error == null
+                                    ? result
+                                    : result.setErrorCode(
+                                                    Errors.forException(error).code())
+                                            .setErrorMessage(error.getMessage()));
         });
         return Answer.now(new AlterUserScramCredentialsResponse(response));
     }

@@ -8,8 +8,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Authorizes access to configurations. Topics and groups have their own ACLs; the rest needs cluster permissions. */
 final class ConfigAuthorization {
 
-    private ConfigAuthorization() {
-    }
+    private ConfigAuthorization() {}
 
     /** @throws org.apache.kafka.common.errors.ApiException if the operation is denied */
     static void check(Call call, AclOperation operation, byte type, String name) {

@@ -40,14 +40,19 @@ final class CreateDelegationToken implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        CreateDelegationTokenRequestData request = call.as(CreateDelegationTokenRequest.class).data();
+        CreateDelegationTokenRequestData request =
+                call.as(CreateDelegationTokenRequest.class).data();
         KafkaPrincipal requester = TokenRequests.requester(call);
         String ownerName = request.ownerPrincipalName();
-        KafkaPrincipal owner = ownerName == null || ownerName.isEmpty() ? requester : new KafkaPrincipal(request.ownerPrincipalType(), ownerName);
+        KafkaPrincipal owner = ownerName == null || ownerName.isEmpty()
+                ? requester
+                : new KafkaPrincipal(request.ownerPrincipalType(), ownerName);
         if (!owner.equals(requester)) {
             call.check(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString());
         }
-        List<KafkaPrincipal> renewers = request.renewers().stream().map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName())).toList();
+        List<KafkaPrincipal> renewers = request.renewers().stream()
+                .map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName()))
+                .toList();
         String id = Uuid.randomUuid().toString();
         AtomicReference<DelegationToken> created = new AtomicReference<>();
         metadata.decide(image -> {
@@ -57,7 +62,16 @@ final class CreateDelegationToken implements Handler {
         });
         DelegationToken token = created.get();
         call.did("make delegation token " + id + " of " + owner);
-        return Answer.now(CreateDelegationTokenResponse.prepareResponse(call.version(), 0, Errors.NONE, owner, requester, token.issuedAt(), token.expiresAt(), token.maxTimestamp(), id,
+        return Answer.now(CreateDelegationTokenResponse.prepareResponse(
+                call.version(),
+                0,
+                Errors.NONE,
+                owner,
+                requester,
+                token.issuedAt(),
+                token.expiresAt(),
+                token.maxTimestamp(),
+                id,
                 ByteBuffer.wrap(tokens.hmac(id))));
     }
 }

@@ -39,13 +39,23 @@ final class DescribeDelegationToken implements Handler {
     public Answer handle(Call call) {
         KafkaPrincipal requester = TokenRequests.requester(call);
         tokens.checkEnabled();
-        List<DescribeDelegationTokenOwner> requestedOwners = call.as(DescribeDelegationTokenRequest.class).data().owners();
-        List<KafkaPrincipal> owners = requestedOwners == null ? null : requestedOwners.stream().map(owner -> new KafkaPrincipal(owner.principalType(), owner.principalName())).toList();
+        List<DescribeDelegationTokenOwner> requestedOwners =
+                call.as(DescribeDelegationTokenRequest.class).data().owners();
+        List<KafkaPrincipal> owners = requestedOwners == null
+                ? null
+                : requestedOwners.stream()
+                        .map(owner -> new KafkaPrincipal(owner.principalType(), owner.principalName()))
+                        .toList();
         DescribeDelegationTokenResponseData response = new DescribeDelegationTokenResponseData();
         for (DelegationToken token : tokens.all(metadata.image(), clock.millis())) {
             boolean isRequested = owners == null || owners.contains(token.owner());
-            if (isRequested && (token.isVisibleTo(requester) || call.may(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.id())
-                    || call.may(AclOperation.DESCRIBE_TOKENS, ResourceType.USER, token.owner().toString()))) {
+            if (isRequested
+                    && (token.isVisibleTo(requester)
+                            || call.may(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.id())
+                            || call.may(
+                                    AclOperation.DESCRIBE_TOKENS,
+                                    ResourceType.USER,
+                                    token.owner().toString()))) {
                 response.tokens().add(token.described().setHmac(tokens.hmac(token.id())));
             }
         }

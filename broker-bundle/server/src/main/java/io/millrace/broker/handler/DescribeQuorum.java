@@ -56,7 +56,8 @@ public final class DescribeQuorum implements Handler {
         return () -> {
             QuorumStatus quorum = status.get();
             if (quorum.leader() < 0) {
-                return new DescribeQuorumResponse(DescribeQuorumRequest.getTopLevelErrorResponse(Errors.NOT_LEADER_OR_FOLLOWER));
+                return new DescribeQuorumResponse(
+                        DescribeQuorumRequest.getTopLevelErrorResponse(Errors.NOT_LEADER_OR_FOLLOWER));
             }
             if (quorum.leader() == self) {
                 return new DescribeQuorumResponse(data(quorum, call.version() >= FIRST_WITH_NODES));
@@ -64,7 +65,8 @@ public final class DescribeQuorum implements Handler {
             try {
                 return brokers.send(quorum.leader(), call.as(DescribeQuorumRequest.class));
             } catch (IOException e) {
-                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + quorum.leader() + ", the leader of the metadata quorum, does not respond: " + e.getMessage());
+                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + quorum.leader()
+                        + ", the leader of the metadata quorum, does not respond: " + e.getMessage());
             }
         };
     }
@@ -73,13 +75,26 @@ public final class DescribeQuorum implements Handler {
         List<ReplicaState> voters = new ArrayList<>();
         List<ReplicaState> observers = new ArrayList<>();
         for (QuorumStatus.Replica replica : quorum.replicas()) {
-            (replica.isVoter() ? voters : observers).add(new ReplicaState().setReplicaId(replica.node()).setReplicaDirectoryId(withNodes ? replica.id() : Uuid.ZERO_UUID)
-                    .setLogEndOffset(replica.lastIndex()).setLastFetchTimestamp(replica.lastContact()).setLastCaughtUpTimestamp(replica.lastCaughtUp()));
+            (replica.isVoter() ? voters : observers)
+                    .add(new ReplicaState()
+                            .setReplicaId(replica.node())
+                            .setReplicaDirectoryId(withNodes ? replica.id() : Uuid.ZERO_UUID)
+                            .setLogEndOffset(replica.lastIndex())
+                            .setLastFetchTimestamp(replica.lastContact())
+                            .setLastCaughtUpTimestamp(replica.lastCaughtUp()));
         }
-        PartitionData partition = new PartitionData().setPartitionIndex(0).setLeaderId(quorum.leader()).setLeaderEpoch((int) quorum.term())
-                .setHighWatermark(quorum.appliedIndex()).setCurrentVoters(voters).setObservers(observers);
-        return new DescribeQuorumResponseData().setNodes(withNodes ? nodes(quorum) : new NodeCollection())
-                .setTopics(List.of(new TopicData().setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME).setPartitions(List.of(partition))));
+        PartitionData partition = new PartitionData()
+                .setPartitionIndex(0)
+                .setLeaderId(quorum.leader())
+                .setLeaderEpoch((int) quorum.term())
+                .setHighWatermark(quorum.appliedIndex())
+                .setCurrentVoters(voters)
+                .setObservers(observers);
+        return new DescribeQuorumResponseData()
+                .setNodes(withNodes ? nodes(quorum) : new NodeCollection())
+                .setTopics(List.of(new TopicData()
+                        .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                        .setPartitions(List.of(partition))));
     }
 
     private static NodeCollection nodes(QuorumStatus quorum) {
@@ -88,7 +103,11 @@ public final class DescribeQuorum implements Handler {
             // A node that has lost its disk is listed twice for a while.
             if (replica.isVoter() && !replica.address().isEmpty() && nodes.find(replica.node()) == null) {
                 Node node = new Node().setNodeId(replica.node());
-                node.listeners().add(new Listener().setName(LISTENER).setHost(Utils.getHost(replica.address())).setPort(Utils.getPort(replica.address())));
+                node.listeners()
+                        .add(new Listener()
+                                .setName(LISTENER)
+                                .setHost(Utils.getHost(replica.address()))
+                                .setPort(Utils.getPort(replica.address())));
                 nodes.add(node);
             }
         }

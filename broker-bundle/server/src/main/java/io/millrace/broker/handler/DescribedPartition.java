@@ -22,7 +22,9 @@ record DescribedPartition(PartitionState state, List<Integer> offline) {
         int self = metadata.self().id();
         // A node knows only the state of its own disks.
         boolean failedHere = state.leader() == self && !metadata.isOnline(new TopicPartition(topic.name(), index));
-        List<Integer> offline = state.replicas().stream().filter(node -> !image.isLive(node) || failedHere && node == self).toList();
+        List<Integer> offline = state.replicas().stream()
+                .filter(node -> !image.isLive(node) || failedHere && node == self)
+                .toList();
         return new DescribedPartition(offline.contains(state.leader()) ? state.withoutLeader() : state, offline);
     }
 

@@ -36,7 +36,8 @@ final class ExpireDelegationToken implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        ExpireDelegationTokenRequestData request = call.as(ExpireDelegationTokenRequest.class).data();
+        ExpireDelegationTokenRequestData request =
+                call.as(ExpireDelegationTokenRequest.class).data();
         KafkaPrincipal requester = TokenRequests.requester(call);
         long period = request.expiryTimePeriodMs();
         AtomicReference<DelegationToken> token = new AtomicReference<>();
@@ -52,7 +53,9 @@ final class ExpireDelegationToken implements Handler {
             expiry.set(token.get().expiresAt());
             return DelegationTokens.change(image, token.get(), now);
         });
-        call.did("expire delegation token " + token.get().id() + " of " + token.get().owner());
-        return Answer.now(new ExpireDelegationTokenResponse(new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiry.get())));
+        call.did("expire delegation token " + token.get().id() + " of "
+                + token.get().owner());
+        return Answer.now(new ExpireDelegationTokenResponse(
+                new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiry.get())));
     }
 }

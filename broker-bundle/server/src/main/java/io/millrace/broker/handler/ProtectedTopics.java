@@ -12,7 +12,7 @@ import org.apache.kafka.common.internals.Topic;
 /** Restricts what clients may do to the internal topics of the broker and the platform. Pure. */
 final class ProtectedTopics {
 
-    private ProtectedTopics() { }
+    private ProtectedTopics() {}
 
     /** Whether clients leave the topic out of plain lists and pattern subscriptions. */
     static boolean isInternal(String topic) {
@@ -21,7 +21,8 @@ final class ProtectedTopics {
 
     static void checkDeletion(String topic) {
         if (Topic.isInternal(topic)) {
-            throw new InvalidTopicException("topic " + topic + " is internal and cannot be deleted: it holds the state of groups or transactions");
+            throw new InvalidTopicException("topic " + topic
+                    + " is internal and cannot be deleted: it holds the state of groups or transactions");
         }
         if (PlatformTopics.BUILT_IN.contains(topic)) {
             throw new InvalidTopicException("topic " + topic + " is internal and cannot be deleted: it holds the state"
@@ -30,15 +31,16 @@ final class ProtectedTopics {
     }
 
     /** Wraps a change so that it fails if it would let retention delete an internal topic's records. */
-    static UnaryOperator<Map<String, String>> keepingCompaction(ConfigResource resource,
-            UnaryOperator<Map<String, String>> change) {
+    static UnaryOperator<Map<String, String>> keepingCompaction(
+            ConfigResource resource, UnaryOperator<Map<String, String>> change) {
         if (resource.type() != ConfigResource.Type.TOPIC || !isInternal(resource.name())) {
             return change;
         }
         return before -> {
             Map<String, String> after = change.apply(before);
             String previous = before.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
-            String policy = after.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").strip();
+            String policy =
+                    after.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").strip();
             if (!policy.equals(TopicConfig.CLEANUP_POLICY_COMPACT) && !policy.equals(previous)) {
                 throw new PolicyViolationException("topic " + resource.name() + " is internal and must keep"
                         + " cleanup.policy=compact, or retention would delete the state in it");

@@ -35,7 +35,8 @@ final class RenewDelegationToken implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        RenewDelegationTokenRequestData request = call.as(RenewDelegationTokenRequest.class).data();
+        RenewDelegationTokenRequestData request =
+                call.as(RenewDelegationTokenRequest.class).data();
         KafkaPrincipal requester = TokenRequests.requester(call);
         AtomicReference<DelegationToken> renewed = new AtomicReference<>();
         metadata.decide(image -> {
@@ -43,7 +44,9 @@ final class RenewDelegationToken implements Handler {
             renewed.set(tokens.renew(image, request.hmac(), requester, request.renewPeriodMs(), now));
             return DelegationTokens.change(image, renewed.get(), now);
         });
-        call.did("renew delegation token " + renewed.get().id() + " of " + renewed.get().owner());
-        return Answer.now(new RenewDelegationTokenResponse(new RenewDelegationTokenResponseData().setExpiryTimestampMs(renewed.get().expiresAt())));
+        call.did("renew delegation token " + renewed.get().id() + " of "
+                + renewed.get().owner());
+        return Answer.now(new RenewDelegationTokenResponse(new RenewDelegationTokenResponseData()
+                .setExpiryTimestampMs(renewed.get().expiresAt())));
     }
 }

@@ -18,7 +18,8 @@ final class SaslAuthenticate implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        return Answer.now(new SaslAuthenticateResponse(new SaslAuthenticateResponseData().setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
+        return Answer.now(new SaslAuthenticateResponse(new SaslAuthenticateResponseData()
+                .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
                 .setErrorMessage("SaslAuthenticate request received after successful authentication")));
     }
 }

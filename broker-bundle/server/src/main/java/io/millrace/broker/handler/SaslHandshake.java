@@ -18,6 +18,7 @@ final class SaslHandshake implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        return Answer.now(new SaslHandshakeResponse(new SaslHandshakeResponseData().setErrorCode(Errors.ILLEGAL_SASL_STATE.code())));
+        return Answer.now(new SaslHandshakeResponse(
+                new SaslHandshakeResponseData().setErrorCode(Errors.ILLEGAL_SASL_STATE.code())));
     }
 }

@@ -28,7 +28,8 @@ public final class UnregisterBroker implements Handler {
      * @param removeFromQuorum removes a node from the metadata quorum
      * @param missingMajority describes what the quorum is waiting for, if it has no leader
      */
-    public UnregisterBroker(ClusterMetadata metadata, IntConsumer removeFromQuorum, Supplier<Optional<String>> missingMajority) {
+    public UnregisterBroker(
+            ClusterMetadata metadata, IntConsumer removeFromQuorum, Supplier<Optional<String>> missingMajority) {
         this.missingMajority = missingMajority;
         this.metadata = metadata;
         this.removeFromQuorum = removeFromQuorum;
@@ -49,10 +50,16 @@ public final class UnregisterBroker implements Handler {
                 metadata.decide(image -> NodeRemoval.of(image, node));
                 removeFromQuorum.accept(node);
             } catch (ApiException e) {
-                Optional<String> noLeaderReason = e instanceof RetriableException ? missingMajority.get() : Optional.empty();
-                // Admin clients retry NOT_CONTROLLER and timeouts, and then report a timeout of their own without this text.
-                response.setErrorCode((noLeaderReason.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(e)).code())
-                        .setErrorMessage(noLeaderReason.map(reason -> "node " + metadata.self().id() + " knows no leader of the metadata quorum: " + reason).orElse(e.getMessage()));
+                Optional<String> noLeaderReason =
+                        e instanceof RetriableException ? missingMajority.get() : Optional.empty();
+                // Admin clients retry NOT_CONTROLLER and timeouts, and then report a timeout of their own without this
+                // text.
+                response.setErrorCode(
+                                (noLeaderReason.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(e)).code())
+                        .setErrorMessage(noLeaderReason
+                                .map(reason -> "node " + metadata.self().id()
+                                        + " knows no leader of the metadata quorum: " + reason)
+                                .orElse(e.getMessage()));
             }
             return new UnregisterBrokerResponse(response);
         };

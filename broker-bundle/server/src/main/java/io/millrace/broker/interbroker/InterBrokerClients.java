@@ -2,12 +2,12 @@ package io.millrace.broker.interbroker;
 
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.login.PlatformLogins;
+import io.millrace.broker.network.Listener;
 import io.millrace.broker.network.ListenerSecurity;
 import io.millrace.broker.network.ListenerSecurity.Callers;
-import io.millrace.broker.network.Listener;
 import io.millrace.broker.peer.Hello;
-import io.millrace.broker.peer.PeerStream;
 import io.millrace.broker.peer.KafkaPreamble;
+import io.millrace.broker.peer.PeerStream;
 import io.millrace.broker.request.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,8 +52,13 @@ public final class InterBrokerClients implements Cluster.InterBrokerService {
     @Override
     public int port(int node) {
         // In an unsecured cluster, clients connect to the other nodes directly.
-        return node == self || logins == null ? internal.address().getPort() : relays
-                .computeIfAbsent(node, to -> new Relay(to, port -> cluster.connectKafka(to, new KafkaPreamble(logins.secret(), port)))).port();
+        return node == self || logins == null
+                ? internal.address().getPort()
+                : relays.computeIfAbsent(
+                                node,
+                                to -> new Relay(
+                                        to, port -> cluster.connectKafka(to, new KafkaPreamble(logins.secret(), port))))
+                        .port();
     }
 
     @Override
@@ -61,8 +66,15 @@ public final class InterBrokerClients implements Cluster.InterBrokerService {
         boolean isNode = visit.secret().isEmpty();
         Map<Integer, Node> addresses = new ConcurrentHashMap<>();
         Node local = new Node(self, LOOPBACK, visit.port());
-        Endpoint endpoint = Endpoint.internal(local, id -> Optional.ofNullable(addresses.computeIfAbsent(id, node -> relayAddress(from.node(), node))));
-        ListenerSecurity security = isNode ? new ListenerSecurity(null, null, (_, address) -> callers.caller(new KafkaPrincipal("Platform", "node-" + from.node()), address), null)
+        Endpoint endpoint = Endpoint.internal(
+                local,
+                id -> Optional.ofNullable(addresses.computeIfAbsent(id, node -> relayAddress(from.node(), node))));
+        ListenerSecurity security = isNode
+                ? new ListenerSecurity(
+                        null,
+                        null,
+                        (_, address) -> callers.caller(new KafkaPrincipal("Platform", "node-" + from.node()), address),
+                        null)
                 : new ListenerSecurity(null, new PlatformLogins(visit.secret()), callers, null);
         internal.serve(stream.channel(), stream.tls(), endpoint, security);
     }
@@ -73,7 +85,11 @@ public final class InterBrokerClients implements Cluster.InterBrokerService {
             int port = cluster.localPort(clientNode, node);
             return port == 0 ? null : new Node(node, LOOPBACK, port);
         } catch (IOException e) {
-            LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", clientNode, node, e.toString());
+            LOG.debug(
+                    "cannot give an in-process client on node {} the address of node {}: {}",
+                    clientNode,
+                    node,
+                    e.toString());
             return null;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

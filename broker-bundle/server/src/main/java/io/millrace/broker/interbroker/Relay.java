@@ -72,7 +72,8 @@ final class Relay implements AutoCloseable {
     }
 
     private void forward(SocketChannel client) {
-        try (client; PeerStream peer = dialer.open(port)) {
+        try (client;
+                PeerStream peer = dialer.open(port)) {
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             clients.add(client);
             ByteChannel remote = peer.tls() == null ? peer.channel() : peer.tls();

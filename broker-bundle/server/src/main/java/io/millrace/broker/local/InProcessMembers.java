@@ -79,8 +79,7 @@ public final class InProcessMembers implements AutoCloseable {
     }
 
     /** @param coordinator the coordinator's partition and leader epoch; null while this is a single node */
-    private record ActiveMember(GroupMember member, LedPartition coordinator) {
-    }
+    private record ActiveMember(GroupMember member, LedPartition coordinator) {}
 
     private final ClusterMetadata metadata;
     private final Coordinators coordinators;
@@ -88,6 +87,7 @@ public final class InProcessMembers implements AutoCloseable {
     private final Semaphore signal = new Semaphore(0);
     /** The members of the groups that this node coordinates. Guarded by {@code this}. */
     private final Map<String, ActiveMember> active = new HashMap<>();
+
     private volatile boolean closed;
 
     public InProcessMembers(ClusterMetadata metadata, Coordinators coordinators) {
@@ -151,7 +151,8 @@ public final class InProcessMembers implements AutoCloseable {
     /** Publishes this node's members, and removes those that have left or whose process has ended. */
     private List<ValueSet> changes(ClusterImage image) {
         Map<String, byte[]> published = image.values().of(KIND);
-        long epoch = image.nodes().node(metadata.self().id()).map(NodeImage::epoch).orElse(-1L);
+        long epoch =
+                image.nodes().node(metadata.self().id()).map(NodeImage::epoch).orElse(-1L);
         List<ValueSet> changes = new ArrayList<>();
         localMembers.forEach((id, joined) -> {
             if (!published.containsKey(id)) {
@@ -172,7 +173,10 @@ public final class InProcessMembers implements AutoCloseable {
         Map<String, byte[]> published = image.values().of(KIND);
         active.entrySet().removeIf(member -> {
             byte[] value = published.get(member.getKey());
-            boolean stays = value != null && coordinatorOf(Member.read(value).group).filter(current -> current.equals(member.getValue().coordinator)).isPresent();
+            boolean stays = value != null
+                    && coordinatorOf(Member.read(value).group)
+                            .filter(current -> current.equals(member.getValue().coordinator))
+                            .isPresent();
             if (!stays) {
                 member.getValue().member.close();
             }
@@ -181,8 +185,12 @@ public final class InProcessMembers implements AutoCloseable {
         published.forEach((id, value) -> {
             Member joined = Member.read(value);
             if (!active.containsKey(id)) {
-                coordinatorOf(joined.group).ifPresent(coordinator ->
-                        active.put(id, new ActiveMember(coordinators.join(joined.group, joined.clientId, joined.partitions), coordinator)));
+                coordinatorOf(joined.group)
+                        .ifPresent(coordinator -> active.put(
+                                id,
+                                new ActiveMember(
+                                        coordinators.join(joined.group, joined.clientId, joined.partitions),
+                                        coordinator)));
             }
         });
     }

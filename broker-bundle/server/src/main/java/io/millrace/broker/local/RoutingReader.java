@@ -40,6 +40,7 @@ final class RoutingReader implements LogReader {
 
     /** The last versions that identify topics by name instead of ID and need nothing else. */
     private static final short FETCH_VERSION = 12;
+
     private static final short LIST_VERSION = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long RETRY_BACKOFF_MS = 50;
@@ -63,18 +64,24 @@ final class RoutingReader implements LogReader {
 
     @Override
     public long startOffset() {
-        return localReader().map(LogReader::startOffset).orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
+        return localReader()
+                .map(LogReader::startOffset)
+                .orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
     }
 
     @Override
     public long endOffset(Isolation isolation) {
-        return localReader().map(reader -> reader.endOffset(isolation)).orElseGet(() -> offset(ListOffsetsRequest.LATEST_TIMESTAMP, isolation));
+        return localReader()
+                .map(reader -> reader.endOffset(isolation))
+                .orElseGet(() -> offset(ListOffsetsRequest.LATEST_TIMESTAMP, isolation));
     }
 
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
         Optional<LogReader> local = localReader();
-        return local.isPresent() ? local.get().read(offset, maxBytes, isolation) : slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
+        return local.isPresent()
+                ? local.get().read(offset, maxBytes, isolation)
+                : slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
     }
 
     @Override
@@ -85,7 +92,9 @@ final class RoutingReader implements LogReader {
             int waitMs = (int) Math.max(0, Math.min(remainingMs, MAX_WAIT_MS));
             Optional<LogReader> local = localReader();
             // Wait in short steps, because leadership may move.
-            boolean isAvailable = local.isPresent() ? local.get().awaitBeyond(offset, isolation, Duration.ofMillis(waitMs)) : end(fetch(offset, 1, isolation, waitMs), isolation) > offset;
+            boolean isAvailable = local.isPresent()
+                    ? local.get().awaitBeyond(offset, isolation, Duration.ofMillis(waitMs))
+                    : end(fetch(offset, 1, isolation, waitMs), isolation) > offset;
             if (isAvailable || remainingMs <= 0) {
                 return isAvailable;
             }
@@ -112,23 +121,38 @@ final class RoutingReader implements LogReader {
             batches.limit(batches.position() + completeBytes);
         }
         long last = next;
-        List<AbortedTransaction> aborted = data.abortedTransactions() == null ? List.of() : data.abortedTransactions().stream()
-                .filter(transaction -> transaction.firstOffset() < last).map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset())).toList();
+        List<AbortedTransaction> aborted = data.abortedTransactions() == null
+                ? List.of()
+                : data.abortedTransactions().stream()
+                        .filter(transaction -> transaction.firstOffset() < last)
+                        .map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset()))
+                        .toList();
         return new LogSlice(batches, next, end(data, isolation), aborted);
     }
 
     private PartitionData fetch(long offset, int maxBytes, Isolation isolation, int waitMillis) {
-        FetchRequestData request = new FetchRequestData().setReplicaId(-1).setMaxWaitMs(waitMillis).setMinBytes(1).setMaxBytes(Integer.MAX_VALUE)
-                .setIsolationLevel(level(isolation).id()).setTopics(List.of(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(
-                        new FetchPartition().setPartition(partition.partition()).setFetchOffset(offset).setPartitionMaxBytes(maxBytes)))));
+        FetchRequestData request = new FetchRequestData()
+                .setReplicaId(-1)
+                .setMaxWaitMs(waitMillis)
+                .setMinBytes(1)
+                .setMaxBytes(Integer.MAX_VALUE)
+                .setIsolationLevel(level(isolation).id())
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic(partition.topic())
+                        .setPartitions(List.of(new FetchPartition()
+                                .setPartition(partition.partition())
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(maxBytes)))));
         return withLeader(leader -> {
             FetchResponse response = (FetchResponse) brokers.send(leader, new FetchRequest(request, FETCH_VERSION));
             if (response.error() != Errors.NONE) {
                 throw new IOException(response.error().message());
             }
-            PartitionData data = response.data().responses().getFirst().partitions().getFirst();
+            PartitionData data =
+                    response.data().responses().getFirst().partitions().getFirst();
             if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
-                throw new OffsetOutOfRangeException(partition + " has log start offset " + data.logStartOffset() + "; out of range: offset " + offset);
+                throw new OffsetOutOfRangeException(partition + " has log start offset " + data.logStartOffset()
+                        + "; out of range: offset " + offset);
             }
             check(Errors.forCode(data.errorCode()));
             return data;
@@ -136,12 +160,19 @@ final class RoutingReader implements LogReader {
     }
 
     private long offset(long timestamp, Isolation isolation) {
-        ListOffsetsTopic topic = new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(
-                new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp)));
+        ListOffsetsTopic topic = new ListOffsetsTopic()
+                .setName(partition.topic())
+                .setPartitions(List.of(new ListOffsetsPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setTimestamp(timestamp)));
         return withLeader(leader -> {
-            ListOffsetsResponse response = (ListOffsetsResponse) brokers.send(leader,
-                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation)).setTargetTimes(List.of(topic)).build(LIST_VERSION));
-            ListOffsetsPartitionResponse found = response.topics().getFirst().partitions().getFirst();
+            ListOffsetsResponse response = (ListOffsetsResponse) brokers.send(
+                    leader,
+                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation))
+                            .setTargetTimes(List.of(topic))
+                            .build(LIST_VERSION));
+            ListOffsetsPartitionResponse found =
+                    response.topics().getFirst().partitions().getFirst();
             check(Errors.forCode(found.errorCode()));
             return found.offset();
         });
@@ -167,7 +198,8 @@ final class RoutingReader implements LogReader {
         long start = System.nanoTime();
         while (true) {
             IOException failure = new IOException("the partition has no leader");
-            int leader = metadata.leaderNode(partition).orElseThrow(() -> new UncheckedIOException(new IOException("unknown partition " + partition)));
+            int leader = metadata.leaderNode(partition)
+                    .orElseThrow(() -> new UncheckedIOException(new IOException("unknown partition " + partition)));
             if (leader != PartitionState.NO_LEADER) {
                 try {
                     return call.send(leader);
@@ -176,13 +208,15 @@ final class RoutingReader implements LogReader {
                 }
             }
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new UncheckedIOException(new IOException(partition + " cannot be read: " + failure.getMessage(), failure));
+                throw new UncheckedIOException(
+                        new IOException(partition + " cannot be read: " + failure.getMessage(), failure));
             }
             try {
                 Thread.sleep(RETRY_BACKOFF_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new UncheckedIOException(new IOException("interrupted while waiting for a leader of " + partition, e));
+                throw new UncheckedIOException(
+                        new IOException("interrupted while waiting for a leader of " + partition, e));
             }
         }
     }

@@ -86,7 +86,10 @@ public final class SharedCluster implements Cluster, AutoCloseable {
 
     /** Returns the records that keep this node's roles with it when it becomes part of a multi-node cluster. */
     public List<MetadataRecord> initialRoleRecords() {
-        return roles.stream().sorted().<MetadataRecord>map(role -> new ValueSet(DUTY, role, Integer.toString(metadata.self().id()).getBytes(StandardCharsets.UTF_8)))
+        return roles.stream()
+                .sorted()
+                .<MetadataRecord>map(role -> new ValueSet(
+                        DUTY, role, Integer.toString(metadata.self().id()).getBytes(StandardCharsets.UTF_8)))
                 .toList();
     }
 
@@ -100,8 +103,13 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 all.addAll(roles);
                 all.addAll(image.values().of(DUTY).keySet());
                 List<ValueSet> assignments = new ArrayList<>();
-                all.stream().filter(role -> !image.nodes().isLive(holder(image, role))).sorted()
-                        .forEach(role -> assignments.add(new ValueSet(DUTY, role, Integer.toString(leastLoadedNode(image)).getBytes(StandardCharsets.UTF_8))));
+                all.stream()
+                        .filter(role -> !image.nodes().isLive(holder(image, role)))
+                        .sorted()
+                        .forEach(role -> assignments.add(new ValueSet(
+                                DUTY,
+                                role,
+                                Integer.toString(leastLoadedNode(image)).getBytes(StandardCharsets.UTF_8))));
                 return assignments;
             });
         } catch (RuntimeException e) {
@@ -113,8 +121,12 @@ public final class SharedCluster implements Cluster, AutoCloseable {
 
     /** @return the live node with the fewest roles, so that roles are balanced */
     private static int leastLoadedNode(ClusterImage image) {
-        return image.nodes().live().stream().min(Comparator.<Integer>comparingLong(node -> image.values().of(DUTY).keySet().stream()
-                .filter(role -> holder(image, role) == node).count()).thenComparing(Comparator.naturalOrder())).orElse(-1);
+        return image.nodes().live().stream()
+                .min(Comparator.<Integer>comparingLong(node -> image.values().of(DUTY).keySet().stream()
+                                .filter(role -> holder(image, role) == node)
+                                .count())
+                        .thenComparing(Comparator.naturalOrder()))
+                .orElse(-1);
     }
 
     private static int holder(ClusterImage image, String role) {
@@ -130,16 +142,27 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     @Override
     public List<ClusterNode> nodes() {
         ClusterImage image = metadata.image();
-        return image.nodes().isEmpty() ? List.of(self()) : image.nodes().all().stream().map(this::toClusterNode).toList();
+        return image.nodes().isEmpty()
+                ? List.of(self())
+                : image.nodes().all().stream().map(this::toClusterNode).toList();
     }
 
     private ClusterNode self() {
-        return new ClusterNode(metadata.self().id(), new HostPort(metadata.self().host(), metadata.self().port()).toString(), true);
+        return new ClusterNode(
+                metadata.self().id(),
+                new HostPort(metadata.self().host(), metadata.self().port()).toString(),
+                true);
     }
 
     private ClusterNode toClusterNode(NodeImage node) {
-        String address = node.addresses().stream().findFirst().map(first -> new HostPort(first.host(), first.port()).toString()).orElse("");
-        return new ClusterNode(node.id(), address, !node.fenced() && (node.id() != metadata.self().id() || mayLead.getAsBoolean()));
+        String address = node.addresses().stream()
+                .findFirst()
+                .map(first -> new HostPort(first.host(), first.port()).toString())
+                .orElse("");
+        return new ClusterNode(
+                node.id(),
+                address,
+                !node.fenced() && (node.id() != metadata.self().id() || mayLead.getAsBoolean()));
     }
 
     @Override
@@ -153,7 +176,8 @@ public final class SharedCluster implements Cluster, AutoCloseable {
             throw new IllegalStateException("a single node does not store cluster-wide values");
         }
         if (value != null && value.length > MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException(kind + " " + name + " has " + value.length + " bytes; the limit for a cluster-wide value is " + MAX_VALUE_BYTES + " bytes");
+            throw new IllegalArgumentException(kind + " " + name + " has " + value.length
+                    + " bytes; the limit for a cluster-wide value is " + MAX_VALUE_BYTES + " bytes");
         }
         metadata.decide(_ -> List.of(new ValueSet(kind, name, value)));
     }
@@ -175,7 +199,11 @@ public final class SharedCluster implements Cluster, AutoCloseable {
         if (!isShared()) {
             return self();
         }
-        return metadata.image().nodes().node(holder(metadata.image(), role)).map(this::toClusterNode).orElse(null);
+        return metadata.image()
+                .nodes()
+                .node(holder(metadata.image(), role))
+                .map(this::toClusterNode)
+                .orElse(null);
     }
 
     @Override
@@ -200,7 +228,9 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                     leaderCounts.merge(state.leader(), 1, Integer::sum);
                 } else {
                     leaderless++;
-                    state.presumedComplete().stream().filter(node -> !image.nodes().isLive(node)).forEach(awaited::add);
+                    state.presumedComplete().stream()
+                            .filter(node -> !image.nodes().isLive(node))
+                            .forEach(awaited::add);
                 }
             }
         }
@@ -210,13 +240,23 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     @Override
     public List<Lagging> lagging(int limit) {
         ClusterImage image = metadata.image();
-        return image.topics().stream().sorted(Comparator.comparing(TopicImage::name))
-                .flatMap(topic -> IntStream.range(0, topic.partitions()).mapToObj(index -> lagging(topic.name(), index, image.partition(topic, index))))
-                .filter(partition -> !partition.behind().isEmpty()).limit(limit).toList();
+        return image.topics().stream()
+                .sorted(Comparator.comparing(TopicImage::name))
+                .flatMap(topic -> IntStream.range(0, topic.partitions())
+                        .mapToObj(index -> lagging(topic.name(), index, image.partition(topic, index))))
+                .filter(partition -> !partition.behind().isEmpty())
+                .limit(limit)
+                .toList();
     }
 
     private static Lagging lagging(String topic, int index, PartitionState state) {
-        return new Lagging(topic, index, state.leader(), state.replicas().stream().filter(node -> !state.isr().contains(node)).toList());
+        return new Lagging(
+                topic,
+                index,
+                state.leader(),
+                state.replicas().stream()
+                        .filter(node -> !state.isr().contains(node))
+                        .toList());
     }
 
     @Override

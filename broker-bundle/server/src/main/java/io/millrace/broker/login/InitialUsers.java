@@ -25,8 +25,7 @@ public final class InitialUsers {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
 
-    private InitialUsers() {
-    }
+    private InitialUsers() {}
 
     /** @param data the broker's data directory; the file is its sibling */
     public static void importFile(Path data, ClusterMetadata metadata) {
@@ -35,15 +34,21 @@ public final class InitialUsers {
             return;
         }
         try {
-            List<ValueSet> users = TextFile.read(file).properties().entrySet().stream().map(user -> Users.record(user.getKey(), user.getValue())).toList();
+            List<ValueSet> users = TextFile.read(file).properties().entrySet().stream()
+                    .map(user -> Users.record(user.getKey(), user.getValue()))
+                    .toList();
             commit(metadata, users);
             Files.delete(file);
             LOG.info("imported {} credentials from {}", users.size(), file);
         } catch (RetriableException e) {
-            throw new IllegalStateException(file + " was not imported: the metadata quorum did not commit it within " + TIMEOUT.toSeconds()
-                    + " s; start this node again when a majority of the voters is running", e);
+            throw new IllegalStateException(
+                    file + " was not imported: the metadata quorum did not commit it within " + TIMEOUT.toSeconds()
+                            + " s; start this node again when a majority of the voters is running",
+                    e);
         } catch (IOException | RuntimeException e) {
-            throw new IllegalStateException(file + " cannot be imported: " + e.getMessage() + "; remove it, and run 'millrace secure' again", e);
+            throw new IllegalStateException(
+                    file + " cannot be imported: " + e.getMessage() + "; remove it, and run 'millrace secure' again",
+                    e);
         }
     }
 

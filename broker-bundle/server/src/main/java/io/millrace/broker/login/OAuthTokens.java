@@ -44,22 +44,28 @@ public final class OAuthTokens {
         configured.values().removeIf(String::isBlank);
         String url = configured.get(JWKS_URL);
         if (url == null) {
-            throw new IllegalStateException("sasl.enabled.mechanisms includes " + MECHANISM + ", but no signing keys are configured; set " + JWKS_URL
-                    + " to the identity provider's keys (JWKS)");
+            throw new IllegalStateException(
+                    "sasl.enabled.mechanisms includes " + MECHANISM + ", but no signing keys are configured; set "
+                            + JWKS_URL + " to the identity provider's keys (JWKS)");
         }
         // The author of the configuration is the operator, so the configured URL is allowed.
         if (System.getProperty(ALLOWED_URLS) == null) {
             System.setProperty(ALLOWED_URLS, url);
         }
         try {
-            validator.configure(BrokerSecurityConfigs.CONFIG_DEF.parse(configured), MECHANISM,
-                    List.of(new AppConfigurationEntry(OAuthBearerLoginModule.class.getName(), LoginModuleControlFlag.REQUIRED, Map.of())));
+            validator.configure(
+                    BrokerSecurityConfigs.CONFIG_DEF.parse(configured),
+                    MECHANISM,
+                    List.of(new AppConfigurationEntry(
+                            OAuthBearerLoginModule.class.getName(), LoginModuleControlFlag.REQUIRED, Map.of())));
         } catch (RuntimeException e) {
             Throwable root = e;
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new IllegalStateException(JWKS_URL + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage() + "; correct the sasl.oauthbearer.* settings",
+            throw new IllegalStateException(
+                    JWKS_URL + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage()
+                            + "; correct the sasl.oauthbearer.* settings",
                     e);
         }
     }
@@ -67,7 +73,8 @@ public final class OAuthTokens {
     /** Returns the token's principal; empty if the token is invalid. */
     public Optional<KafkaPrincipal> principal(String token) {
         try {
-            return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, validator.validate(token).principalName()));
+            return Optional.of(new KafkaPrincipal(
+                    KafkaPrincipal.USER_TYPE, validator.validate(token).principalName()));
         } catch (JwtValidatorException _) {
             return Optional.empty();
         }
@@ -78,7 +85,8 @@ public final class OAuthTokens {
     }
 
     /** The callback handler of one authentication. */
-    private record ValidatorCallbackHandler(JwtValidator validator, Logins.FailureReason reason) implements AuthenticateCallbackHandler {
+    private record ValidatorCallbackHandler(JwtValidator validator, Logins.FailureReason reason)
+            implements AuthenticateCallbackHandler {
 
         @Override
         public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
@@ -91,7 +99,8 @@ public final class OAuthTokens {
                 switch (callback) {
                     case OAuthBearerValidatorCallback token -> validate(token);
                     // SASL extensions are accepted but not used.
-                    case OAuthBearerExtensionsValidatorCallback extensions -> extensions.inputExtensions().map().keySet().forEach(extensions::valid);
+                    case OAuthBearerExtensionsValidatorCallback extensions ->
+                        extensions.inputExtensions().map().keySet().forEach(extensions::valid);
                     default -> throw new UnsupportedCallbackException(callback);
                 }
             }

@@ -53,8 +53,14 @@ public final class PlatformLogins implements Logins {
             throw new IllegalArgumentException("a principal name must not contain control characters");
         }
         String quoted = principal.replace("\\", "\\\\").replace("\"", "\\\"");
-        return Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", PlainSaslServer.PLAIN_MECHANISM, "sasl.jaas.config",
-                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + quoted + "\" password=\"" + secret + "\";");
+        return Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                PlainSaslServer.PLAIN_MECHANISM,
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + quoted
+                        + "\" password=\"" + secret + "\";");
     }
 
     @Override
@@ -70,9 +76,13 @@ public final class PlatformLogins implements Logins {
     private void handleCallbacks(Callback[] callbacks, FailureReason reason) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             switch (callback) {
-                case NameCallback name -> reason.set(name.getDefaultName() + " is not an in-process client; other clients must use another listener");
-                case PlainAuthenticateCallback password -> password.authenticated(MessageDigest.isEqual(secret.getBytes(StandardCharsets.US_ASCII),
-                        new String(password.password()).getBytes(StandardCharsets.UTF_8)));
+                case NameCallback name ->
+                    reason.set(name.getDefaultName()
+                            + " is not an in-process client; other clients must use another listener");
+                case PlainAuthenticateCallback password ->
+                    password.authenticated(MessageDigest.isEqual(
+                            secret.getBytes(StandardCharsets.US_ASCII),
+                            new String(password.password()).getBytes(StandardCharsets.UTF_8)));
                 default -> throw new UnsupportedCallbackException(callback);
             }
         }
@@ -82,7 +92,8 @@ public final class PlatformLogins implements Logins {
     public KafkaPrincipal principal(SaslServer server) {
         Identity identity = Identity.parse(server.getAuthorizationID());
         String[] parts = identity.principal().split(":", 2);
-        return identity.host().isEmpty() ? new KafkaPrincipal(parts[0], parts[1])
+        return identity.host().isEmpty()
+                ? new KafkaPrincipal(parts[0], parts[1])
                 : new RemotePrincipal(parts[0], parts[1], identity.host());
     }
 }

@@ -41,8 +41,10 @@ public final class SaslSession {
             failure = "the client sent another SaslHandshake before authentication was complete";
             return new SaslHandshakeResponse(response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
         }
-        if (!logins.mechanisms().contains(request.mechanism()) || mechanism != null && !mechanism.equals(request.mechanism())) {
-            failure = "SASL mechanism " + request.mechanism() + " is not enabled; enabled are " + logins.mechanisms() + " (sasl.enabled.mechanisms)";
+        if (!logins.mechanisms().contains(request.mechanism())
+                || mechanism != null && !mechanism.equals(request.mechanism())) {
+            failure = "SASL mechanism " + request.mechanism() + " is not enabled; enabled are " + logins.mechanisms()
+                    + " (sasl.enabled.mechanisms)";
             return new SaslHandshakeResponse(response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()));
         }
         mechanism = request.mechanism();
@@ -78,12 +80,16 @@ public final class SaslSession {
             byte[] challenge = evaluate(request.authBytes(), nowMillis);
             boolean isDone = server == null;
             return new SaslAuthenticateResponse(response.setAuthBytes(challenge == null ? new byte[0] : challenge)
-                    .setSessionLifetimeMs(isDone && expiresAt != Long.MAX_VALUE ? Math.max(0, expiresAt - nowMillis) : 0));
+                    .setSessionLifetimeMs(
+                            isDone && expiresAt != Long.MAX_VALUE ? Math.max(0, expiresAt - nowMillis) : 0));
         } catch (SaslException | SaslAuthenticationException e) {
-            String message = e instanceof SaslAuthenticationException ? e.getMessage()
-                    : "Authentication failed during authentication due to invalid credentials with SASL mechanism " + mechanism;
+            String message = e instanceof SaslAuthenticationException
+                    ? e.getMessage()
+                    : "Authentication failed during authentication due to invalid credentials with SASL mechanism "
+                            + mechanism;
             fail(e);
-            return new SaslAuthenticateResponse(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code()).setErrorMessage(message));
+            return new SaslAuthenticateResponse(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
+                    .setErrorMessage(message));
         }
     }
 
@@ -92,11 +98,15 @@ public final class SaslSession {
         if (server.isComplete()) {
             KafkaPrincipal authenticated = logins.principal(server);
             if (principal != null && !principal.equals(authenticated)) {
-                throw new SaslAuthenticationException("Cannot change principals during re-authentication from " + principal + " to " + authenticated);
+                throw new SaslAuthenticationException(
+                        "Cannot change principals during re-authentication from " + principal + " to " + authenticated);
             }
             principal = authenticated;
-            Object credentialExpiry = server.getNegotiatedProperty(SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
-            expiresAt = Math.min(credentialExpiry instanceof Long end ? end : Long.MAX_VALUE, logins.lifetimeMillis().map(millis -> nowMillis + millis).orElse(Long.MAX_VALUE));
+            Object credentialExpiry = server.getNegotiatedProperty(
+                    SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
+            expiresAt = Math.min(
+                    credentialExpiry instanceof Long end ? end : Long.MAX_VALUE,
+                    logins.lifetimeMillis().map(millis -> nowMillis + millis).orElse(Long.MAX_VALUE));
             disposeServer();
         }
         return challenge;
@@ -104,7 +114,9 @@ public final class SaslSession {
 
     private void fail(Exception cause) {
         String message = String.valueOf(cause.getMessage());
-        failure = message.contains("client nonce") ? "the client sends its SCRAM nonce twice, as librdkafka before 2.6.1 does; use PLAIN or upgrade the client"
+        failure = message.contains("client nonce")
+                ? "the client sends its SCRAM nonce twice, as librdkafka before 2.6.1 does; use PLAIN or upgrade the"
+                        + " client"
                 : message.contains("principals") || reason.isEmpty() ? message : reason;
         disposeServer();
     }

@@ -45,7 +45,8 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         changes.records.addAll(byUser.values());
         for (ScramCredentialDeletion deletion : request.deletions()) {
             // A user who loses the last credential also loses all delegation tokens.
-            if (byUser.containsKey(deletion.name()) && Users.all(image).get(deletion.name()).size() == 1) {
+            if (byUser.containsKey(deletion.name())
+                    && Users.all(image).get(deletion.name()).size() == 1) {
                 changes.records.addAll(DelegationTokens.removalOf(image, deletion.name()));
             }
         }
@@ -59,7 +60,9 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
     private void add(Map<String, MetadataRecord> byUser, String user, Change change) {
         if (results.containsKey(user)) {
             byUser.remove(user);
-            results.put(user, new DuplicateResourceException("A user credential cannot be altered twice in the same request"));
+            results.put(
+                    user,
+                    new DuplicateResourceException("A user credential cannot be altered twice in the same request"));
             return;
         }
         try {
@@ -81,16 +84,24 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
     private static MetadataRecord upsertion(ScramCredentialUpsertion upsertion) {
         ScramMechanism mechanism = mechanism(upsertion.name(), upsertion.mechanism());
         if (upsertion.iterations() < mechanism.minIterations()) {
-            throw new UnacceptableCredentialException("Too few iterations: " + upsertion.iterations() + "; at least " + mechanism.minIterations());
+            throw new UnacceptableCredentialException(
+                    "Too few iterations: " + upsertion.iterations() + "; at least " + mechanism.minIterations());
         }
         if (upsertion.iterations() > MAX_ITERATIONS) {
-            throw new UnacceptableCredentialException("Too many iterations: " + upsertion.iterations() + "; at most " + MAX_ITERATIONS);
+            throw new UnacceptableCredentialException(
+                    "Too many iterations: " + upsertion.iterations() + "; at most " + MAX_ITERATIONS);
         }
         checkName(upsertion.name());
         try {
             ScramFormatter formatter = new ScramFormatter(mechanism);
-            return Users.record(mechanism, upsertion.name(), new ScramCredential(upsertion.salt(), formatter.storedKey(formatter.clientKey(upsertion.saltedPassword())),
-                    formatter.serverKey(upsertion.saltedPassword()), upsertion.iterations()));
+            return Users.record(
+                    mechanism,
+                    upsertion.name(),
+                    new ScramCredential(
+                            upsertion.salt(),
+                            formatter.storedKey(formatter.clientKey(upsertion.saltedPassword())),
+                            formatter.serverKey(upsertion.saltedPassword()),
+                            upsertion.iterations()));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new UnacceptableCredentialException("invalid salted password: " + e.getMessage());
         }
@@ -98,8 +109,11 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
 
     /** @throws UnacceptableCredentialException if the user name is invalid */
     public static void checkName(String user) {
-        if (user.isBlank() || user.length() > MAX_NAME_LENGTH || CONTROL.matcher(user).matches()) {
-            throw new UnacceptableCredentialException("Username must have 1 to " + MAX_NAME_LENGTH + " characters and no control characters");
+        if (user.isBlank()
+                || user.length() > MAX_NAME_LENGTH
+                || CONTROL.matcher(user).matches()) {
+            throw new UnacceptableCredentialException(
+                    "Username must have 1 to " + MAX_NAME_LENGTH + " characters and no control characters");
         }
     }
 
@@ -119,12 +133,14 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
     public static List<MetadataRecord> password(String user, String password) {
         checkName(user);
         if (password.isBlank() || CONTROL.matcher(password).matches()) {
-            throw new UnacceptableCredentialException("a password must not be blank or contain control characters such as line breaks");
+            throw new UnacceptableCredentialException(
+                    "a password must not be blank or contain control characters such as line breaks");
         }
         List<MetadataRecord> records = new ArrayList<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {
             try {
-                records.add(Users.record(mechanism, user, new ScramFormatter(mechanism).generateCredential(password, Users.ITERATIONS)));
+                records.add(Users.record(
+                        mechanism, user, new ScramFormatter(mechanism).generateCredential(password, Users.ITERATIONS)));
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException(e);
             }
@@ -135,7 +151,10 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
     /** Returns the records that remove the user's credentials and delegation tokens; empty if there are none. */
     public static List<MetadataRecord> removal(String user, ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>(DelegationTokens.removalOf(image, user));
-        Users.all(image).getOrDefault(user, Map.of()).keySet().forEach(mechanism -> records.add(Users.record(mechanism, user, null)));
+        Users.all(image)
+                .getOrDefault(user, Map.of())
+                .keySet()
+                .forEach(mechanism -> records.add(Users.record(mechanism, user, null)));
         return records;
     }
 }

@@ -26,7 +26,13 @@ import org.apache.kafka.common.security.token.delegation.internals.DelegationTok
  * @param oauthTokens null unless OAUTHBEARER is enabled
  * @param delegationTokens authenticates clients with delegation tokens
  */
-public record UserLogins(Users users, List<String> mechanisms, Optional<Long> lifetimeMillis, OAuthTokens oauthTokens, DelegationTokenLogins delegationTokens) implements Logins {
+public record UserLogins(
+        Users users,
+        List<String> mechanisms,
+        Optional<Long> lifetimeMillis,
+        OAuthTokens oauthTokens,
+        DelegationTokenLogins delegationTokens)
+        implements Logins {
 
     public UserLogins {
         mechanisms = List.copyOf(mechanisms);
@@ -48,18 +54,25 @@ public record UserLogins(Users users, List<String> mechanisms, Optional<Long> li
         }
     }
 
-    private void handleCallbacks(ScramMechanism scram, Callback[] callbacks, FailureReason reason) throws UnsupportedCallbackException {
+    private void handleCallbacks(ScramMechanism scram, Callback[] callbacks, FailureReason reason)
+            throws UnsupportedCallbackException {
         String user = "";
         for (Callback callback : callbacks) {
             switch (callback) {
                 case NameCallback name -> {
                     user = name.getDefaultName();
-                    reason.set(users.exists(user) ? "the password of user " + user + " is wrong" : "unknown user " + user);
+                    reason.set(
+                            users.exists(user) ? "the password of user " + user + " is wrong" : "unknown user " + user);
                 }
-                case DelegationTokenCredentialCallback token -> reason.set(delegationTokens.supplyCredential(scram, user, token) ? "the HMAC of delegation token " + user + " is wrong"
-                        : "delegation token " + user + " does not exist or has expired");
-                case ScramCredentialCallback credential -> credential.scramCredential(users.credentialOrDecoy(scram, user));
-                case PlainAuthenticateCallback password -> password.authenticated(users.verifyPassword(user, password.password()));
+                case DelegationTokenCredentialCallback token ->
+                    reason.set(
+                            delegationTokens.supplyCredential(scram, user, token)
+                                    ? "the HMAC of delegation token " + user + " is wrong"
+                                    : "delegation token " + user + " does not exist or has expired");
+                case ScramCredentialCallback credential ->
+                    credential.scramCredential(users.credentialOrDecoy(scram, user));
+                case PlainAuthenticateCallback password ->
+                    password.authenticated(users.verifyPassword(user, password.password()));
                 default -> throw new UnsupportedCallbackException(callback);
             }
         }

@@ -28,12 +28,12 @@ public final class Users {
 
     /** The SCRAM iteration count for new passwords. */
     public static final int ITERATIONS = 8192;
+
     static final String KIND = "user-credential";
     private static final int MAX_CACHED = 1_000;
 
     /** The digest of a verified password, and the credential that verified it. */
-    private record VerifiedPassword(ScramCredential credential, byte[] digest) {
-    }
+    private record VerifiedPassword(ScramCredential credential, byte[] digest) {}
 
     private final Supplier<ClusterImage> image;
     private final byte[] secret = new byte[32];
@@ -56,8 +56,12 @@ public final class Users {
 
     /** @param credential null to remove it */
     static ValueSet record(ScramMechanism mechanism, String user, ScramCredential credential) {
-        return new ValueSet(KIND, mechanism.mechanismName() + " " + user,
-                credential == null ? null : ScramCredentialUtils.credentialToString(credential).getBytes(StandardCharsets.US_ASCII));
+        return new ValueSet(
+                KIND,
+                mechanism.mechanismName() + " " + user,
+                credential == null
+                        ? null
+                        : ScramCredentialUtils.credentialToString(credential).getBytes(StandardCharsets.US_ASCII));
     }
 
     /**
@@ -77,7 +81,8 @@ public final class Users {
     }
 
     static Optional<ScramCredential> credential(ClusterImage image, ScramMechanism mechanism, String user) {
-        return Optional.ofNullable(image.values().of(KIND).get(mechanism.mechanismName() + " " + user)).map(Users::read);
+        return Optional.ofNullable(image.values().of(KIND).get(mechanism.mechanismName() + " " + user))
+                .map(Users::read);
     }
 
     private static ScramCredential read(byte[] value) {
@@ -96,7 +101,8 @@ public final class Users {
     }
 
     public boolean exists(String user) {
-        return Arrays.stream(ScramMechanism.values()).anyMatch(mechanism -> credential(image.get(), mechanism, user).isPresent());
+        return Arrays.stream(ScramMechanism.values())
+                .anyMatch(mechanism -> credential(image.get(), mechanism, user).isPresent());
     }
 
     /**
@@ -107,7 +113,8 @@ public final class Users {
             try {
                 ScramFormatter formatter = new ScramFormatter(mechanism);
                 byte[] salt = formatter.hmac(secret, user.getBytes(StandardCharsets.UTF_8));
-                return new ScramCredential(salt, formatter.secureRandomBytes(), formatter.secureRandomBytes(), ITERATIONS);
+                return new ScramCredential(
+                        salt, formatter.secureRandomBytes(), formatter.secureRandomBytes(), ITERATIONS);
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException(e);
             }
@@ -121,9 +128,16 @@ public final class Users {
     public String stamp(String user) {
         Map<String, byte[]> credentials = image.get().values().of(KIND);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        Arrays.stream(ScramMechanism.values()).map(mechanism -> credentials.get(mechanism.mechanismName() + " " + user)).filter(Objects::nonNull).forEach(all::writeBytes);
+        Arrays.stream(ScramMechanism.values())
+                .map(mechanism -> credentials.get(mechanism.mechanismName() + " " + user))
+                .filter(Objects::nonNull)
+                .forEach(all::writeBytes);
         try {
-            return all.size() == 0 ? "" : HexFormat.of().formatHex(new ScramFormatter(ScramMechanism.SCRAM_SHA_256).hmac(secret, all.toByteArray()));
+            return all.size() == 0
+                    ? ""
+                    : HexFormat.of()
+                            .formatHex(
+                                    new ScramFormatter(ScramMechanism.SCRAM_SHA_256).hmac(secret, all.toByteArray()));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -135,7 +149,9 @@ public final class Users {
             // No user has an empty password, and it is not a valid HMAC key.
             return false;
         }
-        ScramMechanism mechanism = Arrays.stream(ScramMechanism.values()).filter(candidate -> credential(image.get(), candidate, user).isPresent()).findFirst()
+        ScramMechanism mechanism = Arrays.stream(ScramMechanism.values())
+                .filter(candidate -> credential(image.get(), candidate, user).isPresent())
+                .findFirst()
                 .orElse(ScramMechanism.SCRAM_SHA_256);
         ScramCredential credential = credentialOrDecoy(mechanism, user);
         try {
@@ -145,7 +161,8 @@ public final class Users {
                 return true;
             }
             byte[] salted = formatter.saltedPassword(new String(password), credential.salt(), credential.iterations());
-            boolean matches = MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
+            boolean matches =
+                    MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
             if (matches) {
                 synchronized (verified) {
                     verified.put(user, new VerifiedPassword(credential, digest));
@@ -160,7 +177,9 @@ public final class Users {
     private boolean isCached(String user, ScramCredential credential, byte[] digest) {
         synchronized (verified) {
             VerifiedPassword last = verified.get(user);
-            return last != null && Arrays.equals(last.credential.storedKey(), credential.storedKey()) && MessageDigest.isEqual(last.digest, digest);
+            return last != null
+                    && Arrays.equals(last.credential.storedKey(), credential.storedKey())
+                    && MessageDigest.isEqual(last.digest, digest);
         }
     }
 }

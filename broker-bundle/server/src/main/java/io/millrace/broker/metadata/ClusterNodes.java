@@ -12,6 +12,7 @@ public final class ClusterNodes {
 
     /** A standalone node counts from 0 and never gets this far. */
     private static final long FIRST_PRODUCER_ID = 1L << 40;
+
     static final ClusterNodes NONE = new ClusterNodes(new TreeMap<>(), 0, FIRST_PRODUCER_ID, MetadataVersion.INITIAL);
 
     private final TreeMap<Integer, NodeImage> byId;
@@ -68,7 +69,10 @@ public final class ClusterNodes {
 
     /** Returns the ids of the unfenced nodes. */
     public List<Integer> live() {
-        return byId.values().stream().filter(node -> !node.fenced()).map(NodeImage::id).toList();
+        return byId.values().stream()
+                .filter(node -> !node.fenced())
+                .map(NodeImage::id)
+                .toList();
     }
 
     /** Returns whether both have the same nodes in the same state. */
@@ -82,7 +86,15 @@ public final class ClusterNodes {
     }
 
     ClusterNodes with(MetadataRecord.NodeRegistered node) {
-        return with(new NodeImage(node.id(), node.epoch(), node.incarnation(), node.addresses(), node.rack(), node.logDirs(), node.features(), true));
+        return with(new NodeImage(
+                node.id(),
+                node.epoch(),
+                node.incarnation(),
+                node.addresses(),
+                node.rack(),
+                node.logDirs(),
+                node.features(),
+                true));
     }
 
     ClusterNodes with(MetadataRecord.NodeFenced fenced) {
@@ -106,7 +118,8 @@ public final class ClusterNodes {
     }
 
     private NodeImage existing(int id) {
-        return node(id).orElseThrow(() -> new IllegalStateException("metadata journal: node " + id + " is not registered"));
+        return node(id).orElseThrow(
+                        () -> new IllegalStateException("metadata journal: node " + id + " is not registered"));
     }
 
     List<MetadataRecord> toRecords() {
@@ -121,7 +134,13 @@ public final class ClusterNodes {
             records.add(new MetadataRecord.ProducerIdsTaken(nextProducerId));
         }
         for (NodeImage node : byId.values()) {
-            records.add(new MetadataRecord.NodeRegistered(node.id(), node.epoch(), node.incarnation(), node.addresses(), node.rack(), node.logDirs(),
+            records.add(new MetadataRecord.NodeRegistered(
+                    node.id(),
+                    node.epoch(),
+                    node.incarnation(),
+                    node.addresses(),
+                    node.rack(),
+                    node.logDirs(),
                     node.features()));
             if (!node.fenced()) {
                 records.add(new MetadataRecord.NodeFenced(node.id(), false));

@@ -51,12 +51,14 @@ public final class ConfigChanges {
         });
     }
 
-    private void alterTopic(ClusterImage image, String name, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
+    private void alterTopic(
+            ClusterImage image, String name, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
         if (name.isEmpty()) {
             throw new InvalidRequestException("Default topic resources are not allowed: name the topic");
         }
         Topic.validate(name);
-        TopicImage topic = image.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
+        TopicImage topic = image.topic(name)
+                .orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
         Map<String, String> config = publisher.defaults().check(change.apply(topic.config()));
         if (validateOnly || config.equals(topic.config())) {
             return;
@@ -65,7 +67,11 @@ public final class ConfigChanges {
         LOG.info("topic {} configuration changed to {}", name, config);
     }
 
-    private void alterResource(ClusterImage image, ConfigResource resource, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
+    private void alterResource(
+            ClusterImage image,
+            ConfigResource resource,
+            UnaryOperator<Map<String, String>> change,
+            boolean validateOnly) {
         ConfigRules.checkName(resource, self, image.nodes());
         Map<String, String> before = image.resources().of(resource.type(), resource.name());
         Map<String, String> requested = change.apply(before);
@@ -84,7 +90,11 @@ public final class ConfigChanges {
             return;
         }
         writer.commit(image, List.of(new MetadataRecord.ResourceConfigured(resource, config)));
-        LOG.info("{} {} configuration changed; it now sets {}", resource.type(), resource.name().isEmpty() ? "default" : resource.name(), config.keySet());
+        LOG.info(
+                "{} {} configuration changed; it now sets {}",
+                resource.type(),
+                resource.name().isEmpty() ? "default" : resource.name(),
+                config.keySet());
     }
 
     /**
@@ -96,7 +106,9 @@ public final class ConfigChanges {
         writer.change(image -> {
             Map<String, Double> values = alteration.applied(image.quotas());
             if (!validateOnly) {
-                writer.commit(image, List.of(new MetadataRecord.QuotasSet(alteration.entity().entries(), values)));
+                writer.commit(
+                        image,
+                        List.of(new MetadataRecord.QuotasSet(alteration.entity().entries(), values)));
                 LOG.info("quotas of {} changed to {}", alteration.entity(), values);
             }
             return null;

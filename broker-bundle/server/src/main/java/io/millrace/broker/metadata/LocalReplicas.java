@@ -66,7 +66,9 @@ final class LocalReplicas {
 
     /** Returns the number of led partitions whose disk has failed. */
     long offlineCount() {
-        return led.values().stream().filter(partition -> !partition.log().isOnline()).count();
+        return led.values().stream()
+                .filter(partition -> !partition.log().isOnline())
+                .count();
     }
 
     /** Opens the logs that the store should have, and takes the roles that the image assigns. */
@@ -82,7 +84,9 @@ final class LocalReplicas {
      */
     void update(TopicImage topic, ClusterImage image, LogConfig config) {
         List<TopicPartition> assigned = assignedHere(topic, image);
-        List<TopicPartition> missing = assigned.stream().filter(partition -> !hosted.containsKey(partition)).toList();
+        List<TopicPartition> missing = assigned.stream()
+                .filter(partition -> !hosted.containsKey(partition))
+                .toList();
         KafkaStorageException failure = null;
         if (!missing.isEmpty()) {
             try {
@@ -91,7 +95,8 @@ final class LocalReplicas {
                 failure = e;
             }
         }
-        for (TopicPartition partition : assigned.stream().filter(hosted::containsKey).toList()) {
+        for (TopicPartition partition :
+                assigned.stream().filter(hosted::containsKey).toList()) {
             PartitionLog log = hosted.get(partition);
             log.reconfigure(config);
             if (image.partition(topic, partition.partition()).leader() == self) {
@@ -102,7 +107,9 @@ final class LocalReplicas {
             }
         }
         if (assigned.size() < topic.partitions()) {
-            partitions(topic).stream().filter(partition -> !isAssignedHere(topic, partition.partition(), image)).forEach(this::removeReplica);
+            partitions(topic).stream()
+                    .filter(partition -> !isAssignedHere(topic, partition.partition(), image))
+                    .forEach(this::removeReplica);
         }
         if (failure != null) {
             throw failure;
@@ -153,7 +160,9 @@ final class LocalReplicas {
     }
 
     private List<TopicPartition> assignedHere(TopicImage topic, ClusterImage image) {
-        return partitions(topic).stream().filter(partition -> isAssignedHere(topic, partition.partition(), image)).toList();
+        return partitions(topic).stream()
+                .filter(partition -> isAssignedHere(topic, partition.partition(), image))
+                .toList();
     }
 
     private boolean isAssignedHere(TopicImage topic, int partition, ClusterImage image) {
@@ -161,7 +170,9 @@ final class LocalReplicas {
     }
 
     private static List<TopicPartition> partitions(TopicImage topic) {
-        return IntStream.range(0, topic.partitions()).mapToObj(index -> new TopicPartition(topic.name(), index)).toList();
+        return IntStream.range(0, topic.partitions())
+                .mapToObj(index -> new TopicPartition(topic.name(), index))
+                .toList();
     }
 
     /**
@@ -177,21 +188,30 @@ final class LocalReplicas {
     void removeStrays(ClusterImage image, Set<Uuid> deleted) {
         for (PartitionLog log : List.copyOf(store.logs())) {
             TopicPartition partition = log.topicPartition();
-            boolean isKnown = image.topic(log.topicId()).filter(topic -> topic.name().equals(partition.topic()) && partition.partition() < topic.partitions())
+            boolean isKnown = image.topic(log.topicId())
+                    .filter(topic ->
+                            topic.name().equals(partition.topic()) && partition.partition() < topic.partitions())
                     .isPresent();
             if (isKnown) {
                 continue;
             }
-            Optional<TopicImage> sameName = image.topic(partition.topic()).filter(topic -> partition.partition() < topic.partitions());
+            Optional<TopicImage> sameName =
+                    image.topic(partition.topic()).filter(topic -> partition.partition() < topic.partitions());
             if (deleted.contains(log.topicId())) {
                 LOG.warn("{}: deleting the log, because its topic was deleted", partition);
                 store.delete(partition);
             } else if (sameName.isPresent() && image.nodes().isEmpty()) {
-                throw new IllegalStateException("the log " + partition + " has topic id " + log.topicId() + ", but the topic has the id "
-                        + sameName.get().id() + "; correct its partition.metadata if that is damaged, or move the log's directory away");
+                throw new IllegalStateException("the log " + partition + " has topic id " + log.topicId()
+                        + ", but the topic has the id " + sameName.get().id()
+                        + "; correct its partition.metadata if that is damaged, or move the log's directory away");
             } else {
-                LOG.error("{}: the log's topic id {} is unknown, so the log was moved to {}; {}", partition, log.topicId(), store.setAside(partition),
-                        image.nodes().isEmpty() ? "move it back once metadata.journal is restored, or remove it"
+                LOG.error(
+                        "{}: the log's topic id {} is unknown, so the log was moved to {}; {}",
+                        partition,
+                        log.topicId(),
+                        store.setAside(partition),
+                        image.nodes().isEmpty()
+                                ? "move it back once metadata.journal is restored, or remove it"
                                 : "remove it, unless the cluster's metadata was restored to an earlier state");
             }
         }

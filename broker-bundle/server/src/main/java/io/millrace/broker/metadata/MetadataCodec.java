@@ -15,8 +15,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 /** Encodes metadata changes and whole images for the metadata log and for peer requests. */
 public final class MetadataCodec {
 
-    private MetadataCodec() {
-    }
+    private MetadataCodec() {}
 
     /**
      * @param version the version of the image that the records apply to or produce
@@ -33,7 +32,9 @@ public final class MetadataCodec {
             }
             return bytes.toByteArray();
         } catch (UTFDataFormatException e) {
-            throw new InvalidRequestException("a name or value is longer than " + RecordCodec.LONGEST_STRING + " bytes, the limit for metadata", e);
+            throw new InvalidRequestException(
+                    "a name or value is longer than " + RecordCodec.LONGEST_STRING + " bytes, the limit for metadata",
+                    e);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write records to an in-memory buffer", e);
         }
@@ -50,7 +51,8 @@ public final class MetadataCodec {
     /** @throws IllegalStateException if the bytes are malformed, or contain records of a later release */
     public static List<MetadataRecord> records(byte[] bytes) {
         try {
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, Long.BYTES, bytes.length - Long.BYTES));
+            DataInputStream in =
+                    new DataInputStream(new ByteArrayInputStream(bytes, Long.BYTES, bytes.length - Long.BYTES));
             int count = in.readInt();
             List<MetadataRecord> records = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -58,7 +60,8 @@ public final class MetadataCodec {
             }
             return records;
         } catch (IOException e) {
-            throw new IllegalStateException("cannot read the cluster's metadata: " + e.getMessage() + "; run the same release on all nodes", e);
+            throw new IllegalStateException(
+                    "cannot read the cluster's metadata: " + e.getMessage() + "; run the same release on all nodes", e);
         }
     }
 }

@@ -29,6 +29,7 @@ final class MetadataPublisher implements Images.Listener {
     private final ReentrantLock lock = new ReentrantLock();
     /** The values from the last applied image; replaced under {@link #lock}. */
     private volatile NodeSettings settings;
+
     private volatile TopicDefaults defaults;
 
     MetadataPublisher(int self, LogStore store, NodeSettings settings) {
@@ -52,7 +53,9 @@ final class MetadataPublisher implements Images.Listener {
     }
 
     NodeSettings settingsFor(ResourceConfigs resources) {
-        return settings.with(resources.of(ConfigResource.Type.BROKER, ""), resources.of(ConfigResource.Type.BROKER, Integer.toString(self)));
+        return settings.with(
+                resources.of(ConfigResource.Type.BROKER, ""),
+                resources.of(ConfigResource.Type.BROKER, Integer.toString(self)));
     }
 
     /** @see ClusterMetadata#follow */
@@ -125,7 +128,9 @@ final class MetadataPublisher implements Images.Listener {
             Collection<Uuid> touched = everything ? ids(before, after) : topics(records);
             for (Uuid id : touched) {
                 Optional<TopicImage> topic = after.topic(id);
-                failures.run(() -> topic.ifPresentOrElse(existing -> updateReplicas(existing, after), () -> before.topic(id).ifPresent(this::delete)));
+                failures.run(() -> topic.ifPresentOrElse(
+                        existing -> updateReplicas(existing, after),
+                        () -> before.topic(id).ifPresent(this::delete)));
             }
         });
         listeners.forEach(Runnable::run);
@@ -177,7 +182,9 @@ final class MetadataPublisher implements Images.Listener {
 
     private void delete(TopicImage topic) {
         replicas.delete(topic);
-        Thread.ofVirtual().name("deletion of " + topic.name()).start(() -> deletionListeners.forEach(listener -> notifyDeletion(listener, topic.name())));
+        Thread.ofVirtual()
+                .name("deletion of " + topic.name())
+                .start(() -> deletionListeners.forEach(listener -> notifyDeletion(listener, topic.name())));
     }
 
     private static void notifyDeletion(Consumer<String> listener, String topic) {
@@ -204,7 +211,7 @@ final class MetadataPublisher implements Images.Listener {
                 case MetadataRecord.PartitionsAdded added -> ids.add(added.id());
                 case MetadataRecord.TopicConfigured configured -> ids.add(configured.id());
                 case MetadataRecord.PartitionSet set -> ids.add(set.topic());
-                default -> { }
+                default -> {}
             }
         }
         return ids;

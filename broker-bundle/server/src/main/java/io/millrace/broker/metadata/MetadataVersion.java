@@ -38,6 +38,8 @@ public final class MetadataVersion {
                 .min()
                 .orElse(INITIAL);
         short next = (short) Math.min(common, LATEST);
-        return next > image.nodes().metadataVersion() ? List.of(new MetadataRecord.MetadataVersionSet(next)) : List.of();
+        return next > image.nodes().metadataVersion()
+                ? List.of(new MetadataRecord.MetadataVersionSet(next))
+                : List.of();
     }
 }

@@ -73,8 +73,10 @@ final class MetadataWriter implements AutoCloseable {
     /** @throws NotControllerException if the client must use another node */
     void requireQuorum() {
         if (!mayWrite.getAsBoolean()) {
-            throw new NotControllerException("node " + node + " cannot change the metadata now: it cannot reach a majority of the voters, or its disk is full."
-                    + " Use another node, or start the stopped ones; if a majority is permanently lost, see 'millrace cluster recover'");
+            throw new NotControllerException("node " + node
+                    + " cannot change the metadata now: it cannot reach a majority of the voters, or its disk"
+                    + " is full. Use another node, or start the stopped ones; if a majority is permanently"
+                    + " lost, see 'millrace cluster recover'");
         }
     }
 

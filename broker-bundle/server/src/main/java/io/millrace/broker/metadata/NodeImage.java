@@ -15,12 +15,18 @@ import org.apache.kafka.common.Uuid;
  * @param features the highest level that it supports, by feature name
  * @param fenced whether it has no lease, so that it leads no partition and is in no ISR
  */
-public record NodeImage(int id, long epoch, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
+public record NodeImage(
+        int id,
+        long epoch,
+        Uuid incarnation,
+        List<Address> addresses,
+        String rack,
+        List<Uuid> logDirs,
+        Map<String, Short> features,
         boolean fenced) {
 
     /** The advertised address of one listener. */
-    public record Address(String listener, String host, int port) {
-    }
+    public record Address(String listener, String host, int port) {}
 
     public NodeImage {
         addresses = List.copyOf(addresses);
@@ -29,7 +35,9 @@ public record NodeImage(int id, long epoch, Uuid incarnation, List<Address> addr
     }
 
     public Optional<Address> address(String listener) {
-        return addresses.stream().filter(address -> address.listener().equals(listener)).findFirst();
+        return addresses.stream()
+                .filter(address -> address.listener().equals(listener))
+                .findFirst();
     }
 
     NodeImage withFenced(boolean isFenced) {

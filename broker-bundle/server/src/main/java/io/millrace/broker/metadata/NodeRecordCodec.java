@@ -13,8 +13,7 @@ import org.apache.kafka.common.Uuid;
 /** Encodes and decodes a node's registration record. */
 final class NodeRecordCodec {
 
-    private NodeRecordCodec() {
-    }
+    private NodeRecordCodec() {}
 
     static void write(DataOutputStream out, MetadataRecord.NodeRegistered node) throws IOException {
         out.writeInt(node.id());

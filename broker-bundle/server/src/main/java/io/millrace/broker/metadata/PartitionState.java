@@ -17,8 +17,16 @@ import java.util.List;
  * @param leaderEpoch increases with every leader change, and fences former leaders
  * @param partitionEpoch increases with every change
  */
-public record PartitionState(List<Integer> replicas, List<Integer> adding, List<Integer> removing, List<Integer> isr, List<Integer> elr,
-        List<Integer> lastKnownElr, int leader, int leaderEpoch, int partitionEpoch) {
+public record PartitionState(
+        List<Integer> replicas,
+        List<Integer> adding,
+        List<Integer> removing,
+        List<Integer> isr,
+        List<Integer> elr,
+        List<Integer> lastKnownElr,
+        int leader,
+        int leaderEpoch,
+        int partitionEpoch) {
 
     public static final int NO_LEADER = -1;
 
@@ -32,8 +40,15 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
     }
 
     /** Creates a state with an empty last known ELR. */
-    public PartitionState(List<Integer> replicas, List<Integer> adding, List<Integer> removing, List<Integer> isr, List<Integer> elr, int leader,
-            int leaderEpoch, int partitionEpoch) {
+    public PartitionState(
+            List<Integer> replicas,
+            List<Integer> adding,
+            List<Integer> removing,
+            List<Integer> isr,
+            List<Integer> elr,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch) {
         this(replicas, adding, removing, isr, elr, List.of(), leader, leaderEpoch, partitionEpoch);
     }
 
@@ -62,16 +77,36 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
      * the former epoch are rejected from then on.
      */
     public PartitionState withLeader(int next, List<Integer> newIsr, List<Integer> newElr) {
-        return new PartitionState(replicas, adding, removing, newIsr, newElr, lastKnownElrExcluding(newIsr), next, leaderEpoch + 1, partitionEpoch + 1);
+        return new PartitionState(
+                replicas,
+                adding,
+                removing,
+                newIsr,
+                newElr,
+                lastKnownElrExcluding(newIsr),
+                next,
+                leaderEpoch + 1,
+                partitionEpoch + 1);
     }
 
     /** Changes the ISR and ELR, and keeps the leader. */
     public PartitionState withIsr(List<Integer> newIsr, List<Integer> newElr) {
-        return new PartitionState(replicas, adding, removing, newIsr, newElr, lastKnownElrExcluding(newIsr), leader, leaderEpoch, partitionEpoch + 1);
+        return new PartitionState(
+                replicas,
+                adding,
+                removing,
+                newIsr,
+                newElr,
+                lastKnownElrExcluding(newIsr),
+                leader,
+                leaderEpoch,
+                partitionEpoch + 1);
     }
 
     private List<Integer> lastKnownElrExcluding(List<Integer> newIsr) {
-        return lastKnownElr.isEmpty() ? lastKnownElr : lastKnownElr.stream().filter(node -> !newIsr.contains(node)).toList();
+        return lastKnownElr.isEmpty()
+                ? lastKnownElr
+                : lastKnownElr.stream().filter(node -> !newIsr.contains(node)).toList();
     }
 
     /** Amends another change, so the partition epoch is not bumped. */
@@ -81,7 +116,16 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
 
     /** Changes the assignment. Nodes that are not in it leave the ISR, the ELR and the last known ELR. */
     public PartitionState withReplicas(List<Integer> all, List<Integer> added, List<Integer> removed) {
-        return new PartitionState(all, added, removed, intersect(isr, all), intersect(elr, all), intersect(lastKnownElr, all), leader, leaderEpoch, partitionEpoch + 1);
+        return new PartitionState(
+                all,
+                added,
+                removed,
+                intersect(isr, all),
+                intersect(elr, all),
+                intersect(lastKnownElr, all),
+                leader,
+                leaderEpoch,
+                partitionEpoch + 1);
     }
 
     private static List<Integer> intersect(List<Integer> nodes, List<Integer> all) {
@@ -90,21 +134,27 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
 
     /** Returns the replicas that should have every acknowledged record: the ISR, the ELR and the last known ELR. */
     public List<Integer> presumedComplete() {
-        return replicas.stream().filter(node -> isr.contains(node) || elr.contains(node) || lastKnownElr.contains(node)).toList();
+        return replicas.stream()
+                .filter(node -> isr.contains(node) || elr.contains(node) || lastKnownElr.contains(node))
+                .toList();
     }
 
     /** Returns the number of replicas, excluding those being added that are not in the ISR yet. */
     public int establishedReplicaCount() {
-        return replicas.size() - (int) adding.stream().filter(node -> !isr.contains(node)).count();
+        return replicas.size()
+                - (int) adding.stream().filter(node -> !isr.contains(node)).count();
     }
 
     /** Returns this state without a leader, for when the leader is unreachable. */
     public PartitionState withoutLeader() {
-        return new PartitionState(replicas, adding, removing, isr, elr, lastKnownElr, NO_LEADER, leaderEpoch, partitionEpoch);
+        return new PartitionState(
+                replicas, adding, removing, isr, elr, lastKnownElr, NO_LEADER, leaderEpoch, partitionEpoch);
     }
 
     /** Returns this state with another leader epoch. */
     public PartitionState withLeaderEpoch(int epoch) {
-        return epoch == leaderEpoch ? this : new PartitionState(replicas, adding, removing, isr, elr, lastKnownElr, leader, epoch, partitionEpoch);
+        return epoch == leaderEpoch
+                ? this
+                : new PartitionState(replicas, adding, removing, isr, elr, lastKnownElr, leader, epoch, partitionEpoch);
     }
 }

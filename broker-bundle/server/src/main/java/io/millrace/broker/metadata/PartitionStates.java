@@ -19,6 +19,7 @@ final class PartitionStates {
 
     /** Indexed by partition. The arrays are never modified. */
     private final Map<Uuid, PartitionState[]> byTopic;
+
     private final Set<Uuid> fixed;
 
     private PartitionStates(Map<Uuid, PartitionState[]> byTopic, Set<Uuid> fixed) {
@@ -50,7 +51,9 @@ final class PartitionStates {
         Map<Uuid, PartitionState[]> changed = new HashMap<>(byTopic);
         Map<Uuid, PartitionState[]> copied = new HashMap<>();
         for (MetadataRecord.PartitionSet set : changes) {
-            PartitionState[] states = copied.computeIfAbsent(set.topic(), topic -> changed.getOrDefault(topic, new PartitionState[0]).clone());
+            PartitionState[] states = copied.computeIfAbsent(
+                    set.topic(),
+                    topic -> changed.getOrDefault(topic, new PartitionState[0]).clone());
             if (set.index() >= states.length) {
                 states = Arrays.copyOf(states, set.index() + 1);
                 copied.put(set.topic(), states);

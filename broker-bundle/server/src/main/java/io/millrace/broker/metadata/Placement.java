@@ -45,14 +45,22 @@ public final class Placement {
         int live = image.nodes().live().size();
         int factor = requestedFactor == Replication.BY_CLUSTER_SIZE ? Replication.defaultFactor(all) : requestedFactor;
         if (factor < 1 || factor > all || live == 0) {
-            throw new InvalidReplicationFactorException("a replication factor of " + factor + " needs as many nodes; the cluster has " + all + ", of which " + live + " are running");
+            throw new InvalidReplicationFactorException("a replication factor of " + factor
+                    + " needs as many nodes; the cluster has " + all + ", of which " + live + " are running");
         }
-        List<Integer> fenced = new ArrayList<>(image.nodes().all().stream().filter(NodeImage::fenced).map(NodeImage::id).toList());
+        List<Integer> fenced = new ArrayList<>(image.nodes().all().stream()
+                .filter(NodeImage::fenced)
+                .map(NodeImage::id)
+                .toList());
         Placement placement = new Placement(image);
         List<PartitionState> placed = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             List<Integer> liveReplicas = placement.next(Math.min(factor, live));
-            placed.add(PartitionState.created(Stream.concat(liveReplicas.stream(), fenced.stream()).limit(factor).toList(), liveReplicas));
+            placed.add(PartitionState.created(
+                    Stream.concat(liveReplicas.stream(), fenced.stream())
+                            .limit(factor)
+                            .toList(),
+                    liveReplicas));
             Collections.rotate(fenced, 1);
         }
         return placed;
@@ -69,11 +77,16 @@ public final class Placement {
             all.add(leastLoaded(all, Comparator.comparingInt(replicas::get)));
         }
         int before = existing.getFirst();
-        int leader = all.stream().filter(preferred::containsKey).min(Comparator.<Integer>comparingInt(node -> preferred.get(node) - (node == before ? 1 : 0))
-                .thenComparing(all::indexOf)).orElse(before);
+        int leader = all.stream()
+                .filter(preferred::containsKey)
+                .min(Comparator.<Integer>comparingInt(node -> preferred.get(node) - (node == before ? 1 : 0))
+                        .thenComparing(all::indexOf))
+                .orElse(before);
         all.remove((Integer) leader);
         all.addFirst(leader);
-        all.stream().filter(node -> !existing.contains(node)).forEach(node -> replicas.computeIfPresent(node, (_, count) -> count + 1));
+        all.stream()
+                .filter(node -> !existing.contains(node))
+                .forEach(node -> replicas.computeIfPresent(node, (_, count) -> count + 1));
         preferred.computeIfPresent(before, (_, count) -> count - 1);
         preferred.computeIfPresent(leader, (_, count) -> count + 1);
         return List.copyOf(all);
@@ -82,8 +95,11 @@ public final class Placement {
     private List<Integer> next(int factor) {
         List<Integer> chosen = new ArrayList<>();
         // The node id breaks ties, so that every node computes the same placement.
-        chosen.add(leastLoaded(chosen, Comparator.<Integer>comparingInt(node -> placed.getOrDefault(node, 0)).thenComparing(preferred::get)
-                .thenComparing(replicas::get)));
+        chosen.add(leastLoaded(
+                chosen,
+                Comparator.<Integer>comparingInt(node -> placed.getOrDefault(node, 0))
+                        .thenComparing(preferred::get)
+                        .thenComparing(replicas::get)));
         placed.merge(chosen.getFirst(), 1, Integer::sum);
         while (chosen.size() < factor) {
             chosen.add(leastLoaded(chosen, Comparator.comparingInt(replicas::get)));
@@ -93,7 +109,10 @@ public final class Placement {
     }
 
     private int leastLoaded(List<Integer> excluded, Comparator<Integer> load) {
-        return replicas.keySet().stream().filter(node -> !excluded.contains(node)).min(load.thenComparing(Comparator.naturalOrder())).orElseThrow();
+        return replicas.keySet().stream()
+                .filter(node -> !excluded.contains(node))
+                .min(load.thenComparing(Comparator.naturalOrder()))
+                .orElseThrow();
     }
 
     private void count(List<Integer> nodes) {

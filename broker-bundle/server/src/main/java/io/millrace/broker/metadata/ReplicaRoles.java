@@ -12,16 +12,13 @@ public interface ReplicaRoles {
     ReplicaRoles STANDALONE = new ReplicaRoles() {
 
         @Override
-        public void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic) {
-        }
+        public void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic) {}
 
         @Override
-        public void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic) {
-        }
+        public void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic) {}
 
         @Override
-        public void stopReplica(TopicPartition partition) {
-        }
+        public void stopReplica(TopicPartition partition) {}
 
         @Override
         public CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset) {

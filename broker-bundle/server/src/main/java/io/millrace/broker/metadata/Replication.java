@@ -15,8 +15,7 @@ public final class Replication {
      */
     private static final int FULL_FACTOR = 3;
 
-    private Replication() {
-    }
+    private Replication() {}
 
     /** Returns the replication factor of a topic that was created without one. */
     public static int defaultFactor(int nodes) {

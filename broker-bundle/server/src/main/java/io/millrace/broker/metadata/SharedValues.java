@@ -36,7 +36,8 @@ public final class SharedValues {
 
     List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
-        byKind.forEach((kind, values) -> values.forEach((name, value) -> records.add(new MetadataRecord.ValueSet(kind, name, value))));
+        byKind.forEach((kind, values) ->
+                values.forEach((name, value) -> records.add(new MetadataRecord.ValueSet(kind, name, value))));
         return records;
     }
 }

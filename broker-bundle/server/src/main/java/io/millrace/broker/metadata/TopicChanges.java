@@ -76,7 +76,8 @@ public final class TopicChanges {
      * @param placed the result of {@link #place}
      * @param fixed whether the replication factor stays the same when nodes join
      */
-    public TopicImage create(String name, int partitions, List<PartitionState> placed, boolean fixed, Map<String, String> config) {
+    public TopicImage create(
+            String name, int partitions, List<PartitionState> placed, boolean fixed, Map<String, String> config) {
         return writer.change(image -> {
             TopicRules.checkNew(image, name, partitions);
             Map<String, String> checked = checkConfig(config);
@@ -84,7 +85,10 @@ public final class TopicChanges {
                 store.checkSpace();
             }
             Uuid id = Uuid.randomUuid();
-            List<MetadataRecord> records = with(new MetadataRecord.TopicCreated(id, name, partitions, image.starts(), checked), id, 0,
+            List<MetadataRecord> records = with(
+                    new MetadataRecord.TopicCreated(id, name, partitions, image.starts(), checked),
+                    id,
+                    0,
                     adjustPlacement(image, placed, partitions, fixed ? 1 : Replication.BY_CLUSTER_SIZE));
             if (fixed && !image.nodes().isEmpty()) {
                 records.add(new MetadataRecord.ReplicationFixed(id));
@@ -106,8 +110,17 @@ public final class TopicChanges {
             TopicImage before = existing(image, id);
             TopicRules.checkPartitions(before, count);
             store.checkSpace();
-            writer.commit(image, with(new MetadataRecord.PartitionsAdded(id, count), id, before.partitions(),
-                    adjustPlacement(image, placed, count - before.partitions(), image.partition(before, 0).replicas().size())));
+            writer.commit(
+                    image,
+                    with(
+                            new MetadataRecord.PartitionsAdded(id, count),
+                            id,
+                            before.partitions(),
+                            adjustPlacement(
+                                    image,
+                                    placed,
+                                    count - before.partitions(),
+                                    image.partition(before, 0).replicas().size())));
             LOG.info("topic {} has {} partitions now", before.name(), count);
             return null;
         });
@@ -128,14 +141,20 @@ public final class TopicChanges {
      *
      * @param factor the replication factor for the second case
      */
-    private static List<PartitionState> adjustPlacement(ClusterImage image, List<PartitionState> placed, int partitions, int factor) {
+    private static List<PartitionState> adjustPlacement(
+            ClusterImage image, List<PartitionState> placed, int partitions, int factor) {
         if (placed.isEmpty() && !image.nodes().isEmpty()) {
             return Placement.place(image, partitions, factor);
         }
-        return placed.stream().map(state -> {
-            List<Integer> liveIsr = state.isr().stream().filter(image::isLive).toList();
-            return liveIsr.isEmpty() || liveIsr.size() == state.isr().size() ? state : PartitionState.created(state.replicas(), liveIsr);
-        }).toList();
+        return placed.stream()
+                .map(state -> {
+                    List<Integer> liveIsr =
+                            state.isr().stream().filter(image::isLive).toList();
+                    return liveIsr.isEmpty() || liveIsr.size() == state.isr().size()
+                            ? state
+                            : PartitionState.created(state.replicas(), liveIsr);
+                })
+                .toList();
     }
 
     private static List<MetadataRecord> with(MetadataRecord first, Uuid topic, int from, List<PartitionState> placed) {

@@ -18,7 +18,15 @@ import io.millrace.broker.replica.PartitionAssignment;
  * @param atMinIsr the ISR is exactly at {@code min.insync.replicas}
  * @param reassigning replicas are being added or removed
  */
-record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, int underReplicated, int underMinIsr, int atMinIsr, int reassigning) {
+record ReplicaCounts(
+        int partitions,
+        int leaderless,
+        int notPreferred,
+        int led,
+        int underReplicated,
+        int underMinIsr,
+        int atMinIsr,
+        int reassigning) {
 
     static ReplicaCounts of(ClusterImage image, int node) {
         int[] counts = new int[8];
@@ -34,11 +42,13 @@ record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, 
                     counts[4] += toInt(isUnderReplicated(state));
                     counts[5] += toInt(!assigned.hasEnoughInSync());
                     counts[6] += toInt(state.isr().size() == assigned.minIsr());
-                    counts[7] += toInt(!state.adding().isEmpty() || !state.removing().isEmpty());
+                    counts[7] +=
+                            toInt(!state.adding().isEmpty() || !state.removing().isEmpty());
                 }
             }
         }
-        return new ReplicaCounts(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5], counts[6], counts[7]);
+        return new ReplicaCounts(
+                counts[0], counts[1], counts[2], counts[3], counts[4], counts[5], counts[6], counts[7]);
     }
 
     /** A replica that is still being added does not count as missing. */

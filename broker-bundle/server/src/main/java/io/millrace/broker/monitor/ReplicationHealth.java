@@ -29,7 +29,8 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                     incomplete.add(topic.name() + "-" + index);
                 }
                 if (state.replicas().stream()
-                        .anyMatch(node -> image.nodes().node(node).isEmpty() && !state.removing().contains(node))) {
+                        .anyMatch(node -> image.nodes().node(node).isEmpty()
+                                && !state.removing().contains(node))) {
                     underAssigned.add(topic.name() + "-" + index);
                 }
             }
@@ -40,17 +41,29 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 .sorted()
                 .toList();
         List<Finding> findings = new ArrayList<>();
-        add(findings, "without a complete replica", incomplete, "every replica that had all acknowledged records has"
-                + " lost some; start all replicas, then elect the longest log with 'millrace cluster elect --unclean'");
-        add(findings, "below the replication factor", underAssigned,
+        add(
+                findings,
+                "without a complete replica",
+                incomplete,
+                "every replica that had all acknowledged records has lost some; start all replicas, then elect the"
+                        + " longest log with 'millrace cluster elect --unclean'");
+        add(
+                findings,
+                "below the replication factor",
+                underAssigned,
                 "a replica was on an unregistered node; add a node, or reassign to fewer replicas");
-        add(findings, "damaged on this node", damaged, "records are missing or corrupt; they are copied again as soon"
-                + " as another replica is in sync; without another replica, the only fix is to delete them");
+        add(
+                findings,
+                "damaged on this node",
+                damaged,
+                "records are missing or corrupt; they are copied again as soon"
+                        + " as another replica is in sync; without another replica, the only fix is to delete them");
         return findings;
     }
 
     private static String damage(PartitionLog log) {
-        return log.topicPartition() + " from offset " + log.replica().damagedFrom().orElse(log.endOffset());
+        return log.topicPartition() + " from offset "
+                + log.replica().damagedFrom().orElse(log.endOffset());
     }
 
     private static void add(List<Finding> findings, String name, List<String> partitions, String advice) {

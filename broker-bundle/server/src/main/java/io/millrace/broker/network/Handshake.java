@@ -45,8 +45,7 @@ final class Handshake {
     }
 
     /** @param tls null if the listener does not encrypt */
-    record Wire(TlsChannel tls, FrameReader frames, MemoryAccount account, TransferableChannel output) {
-    }
+    record Wire(TlsChannel tls, FrameReader frames, MemoryAccount account, TransferableChannel output) {}
 
     private final ListenerSecurity security;
     private final Wire wire;
@@ -108,7 +107,10 @@ final class Handshake {
         frame.get(token);
         Optional<byte[]> challenge = session.token(token, System.currentTimeMillis());
         if (challenge.isPresent()) {
-            write(ByteBuffer.allocate(Integer.BYTES + challenge.get().length).putInt(challenge.get().length).put(challenge.get()).flip());
+            write(ByteBuffer.allocate(Integer.BYTES + challenge.get().length)
+                    .putInt(challenge.get().length)
+                    .put(challenge.get())
+                    .flip());
         } else {
             LockSupport.parkNanos(FAILURE_DELAY_NANOS);
         }
@@ -120,7 +122,8 @@ final class Handshake {
         }
     }
 
-    private void handleRequest(SaslSession session, ByteBuffer frame) throws IOException, MalformedRequestException, RejectedException {
+    private void handleRequest(SaslSession session, ByteBuffer frame)
+            throws IOException, MalformedRequestException, RejectedException {
         Call call = RequestDecoder.decode(frame, client, endpoint, handlers);
         if (call.header().apiKey() == ApiKeys.API_VERSIONS) {
             try {
@@ -132,7 +135,8 @@ final class Handshake {
         }
         AbstractResponse response = handleSasl(session, call, System.currentTimeMillis());
         if (response == null) {
-            throw new RejectedException("the client sent " + call.header().apiKey().name + " before authenticating; set security.protocol and sasl.mechanism in the client");
+            throw new RejectedException("the client sent " + call.header().apiKey().name
+                    + " before authenticating; set security.protocol and sasl.mechanism in the client");
         }
         if (session.failure() != null) {
             LockSupport.parkNanos(FAILURE_DELAY_NANOS);

@@ -13,12 +13,14 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param tls null if the listener does not encrypt
  * @param logins null without SASL; a client is then identified by its certificate, or is anonymous
  * @param callers creates the authorization context of a client
- * @param clusterAddress supplies the {@code host:port} to which a node that connects here is redirected; null for no redirect
+ * @param clusterAddress supplies the {@code host:port} to which a node that connects here is redirected; null for no
+ * redirect
  */
 public record ListenerSecurity(TlsServer tls, Logins logins, Callers callers, Supplier<String> clusterAddress) {
 
     /** No encryption, no authentication and no ACLs. */
-    public static final ListenerSecurity UNSECURED = new ListenerSecurity(null, null, (_, _) -> Caller.UNRESTRICTED, null);
+    public static final ListenerSecurity UNSECURED =
+            new ListenerSecurity(null, null, (_, _) -> Caller.UNRESTRICTED, null);
 
     /** Creates the authorization context of a principal. */
     @FunctionalInterface

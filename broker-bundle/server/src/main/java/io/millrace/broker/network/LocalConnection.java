@@ -49,7 +49,12 @@ public final class LocalConnection {
     public PendingResponse serve(AbstractRequest request, int bytes) {
         throttle.awaitUnmuted();
         ApiKeys api = request.apiKey();
-        Call call = new Call(new RequestHeader(api, request.version(), clientId, ++correlationId), request, InetAddress.getLoopbackAddress(), endpoint, caller);
+        Call call = new Call(
+                new RequestHeader(api, request.version(), clientId, ++correlationId),
+                request,
+                InetAddress.getLoopbackAddress(),
+                endpoint,
+                caller);
         RequestTimer timer = new RequestTimer(bytes, System.nanoTime());
         timer.decoded();
         Answer answer = throttle.handle(call, bytes);
@@ -86,7 +91,7 @@ public final class LocalConnection {
             AbstractResponse response;
             try {
                 // The caller blocks, so it needs no callback.
-                answer.begin(() -> { });
+                answer.begin(() -> {});
                 response = answer.await();
             } catch (RuntimeException e) {
                 response = handlers.failed(call, e);

@@ -26,6 +26,7 @@ final class PendingHandshakes {
     private final LongAdder failed = new LongAdder();
     /** Both guarded by {@code this}. */
     private long second;
+
     private int lines;
 
     void add(Connection connection) {

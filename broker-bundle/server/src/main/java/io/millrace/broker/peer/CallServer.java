@@ -27,8 +27,7 @@ public final class CallServer {
         byte[] onRequest(Hello from, Call call, ByteBuffer request) throws IOException, InterruptedException;
     }
 
-    private CallServer() {
-    }
+    private CallServer() {}
 
     /** Serves the connection until it closes. */
     public static void serve(Hello from, PeerStream stream, Service service) throws IOException {
@@ -42,12 +41,15 @@ public final class CallServer {
                 }
             } else {
                 // Use a separate thread: the response may depend on a later frame on this connection.
-                Thread.ofVirtual().name("request from node " + from.node()).start(() -> respond(from, stream, service, id, call, frame));
+                Thread.ofVirtual()
+                        .name("request from node " + from.node())
+                        .start(() -> respond(from, stream, service, id, call, frame));
             }
         }
     }
 
-    private static void respond(Hello from, PeerStream stream, Service service, long id, Call call, ByteBuffer request) {
+    private static void respond(
+            Hello from, PeerStream stream, Service service, long id, Call call, ByteBuffer request) {
         byte kind = RESPONSE;
         byte[] bytes;
         try {
@@ -64,7 +66,11 @@ public final class CallServer {
             return;
         }
         try {
-            stream.write(ByteBuffer.allocate(Long.BYTES + 1 + bytes.length).putLong(id).put(kind).put(bytes).flip());
+            stream.write(ByteBuffer.allocate(Long.BYTES + 1 + bytes.length)
+                    .putLong(id)
+                    .put(kind)
+                    .put(bytes)
+                    .flip());
         } catch (IOException e) {
             LOG.debug("cannot send the response to node {}: {}", from.node(), e.toString());
         }

@@ -49,11 +49,13 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
         }
         short version = in.readShort();
         if (version != LAYOUT) {
-            throw new PeerRejectedException("the connecting node uses peer protocol version " + version + ", the contacted node version " + LAYOUT + "; run the same release on both");
+            throw new PeerRejectedException("the connecting node uses peer protocol version " + version
+                    + ", the contacted node version " + LAYOUT + "; run the same release on both");
         }
         int purpose = in.readByte();
         if (purpose < 0 || purpose >= Purpose.values().length) {
-            throw new PeerRejectedException("unknown connection purpose " + purpose + "; run the same release on both nodes");
+            throw new PeerRejectedException(
+                    "unknown connection purpose " + purpose + "; run the same release on both nodes");
         }
         return new Hello(Purpose.values()[purpose], in.readUTF(), in.readInt(), in.readLong());
     }

@@ -59,8 +59,13 @@ public final class KafkaConnection implements AutoCloseable {
 
     private AbstractResponse send(AbstractRequest request) throws IOException {
         ApiKeys api = request.apiKey();
-        RequestHeader header = new RequestHeader(new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(request.version()).setClientId(CLIENT_ID)
-                .setCorrelationId(++correlationId), api.requestHeaderVersion(request.version()));
+        RequestHeader header = new RequestHeader(
+                new RequestHeaderData()
+                        .setRequestApiKey(api.id)
+                        .setRequestApiVersion(request.version())
+                        .setClientId(CLIENT_ID)
+                        .setCorrelationId(++correlationId),
+                api.requestHeaderVersion(request.version()));
         stream.write(RequestUtils.serialize(header.data(), header.headerVersion(), request.data(), request.version()));
         ByteBuffer response = stream.read();
         return AbstractResponse.parseResponse(response, header);

@@ -1,9 +1,9 @@
 package io.millrace.broker.peer;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -28,7 +28,8 @@ public record KafkaPreamble(String secret, int port) {
     }
 
     public static KafkaPreamble read(ByteBuffer frame) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(frame.array(), frame.arrayOffset() + frame.position(), frame.remaining()));
+        DataInputStream in = new DataInputStream(
+                new ByteArrayInputStream(frame.array(), frame.arrayOffset() + frame.position(), frame.remaining()));
         return new KafkaPreamble(in.readUTF(), in.readInt());
     }
 }

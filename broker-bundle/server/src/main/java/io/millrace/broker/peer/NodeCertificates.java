@@ -42,8 +42,11 @@ public final class NodeCertificates implements PeerAuthenticator {
     public NodeCertificates(Supplier<TlsServer> keys, List<String> names, boolean required) {
         this.required = required;
         this.keyLoader = keys;
-        this.names = names.stream().map(name -> Stream.of(name.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*")))
-                .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE)).toList();
+        this.names = names.stream()
+                .map(name ->
+                        Stream.of(name.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*")))
+                .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE))
+                .toList();
         this.namesText = String.join(", ", names);
     }
 
@@ -61,7 +64,8 @@ public final class NodeCertificates implements PeerAuthenticator {
 
     @Override
     public TlsChannel authenticateOutgoing(SocketChannel channel, InetSocketAddress other) throws IOException {
-        TlsChannel encrypted = new TlsChannel(channel, () -> keys().clientEngine(other.getHostString(), other.getPort()));
+        TlsChannel encrypted =
+                new TlsChannel(channel, () -> keys().clientEngine(other.getHostString(), other.getPort()));
         try {
             check(encrypted.handshake());
             return encrypted;
@@ -88,22 +92,25 @@ public final class NodeCertificates implements PeerAuthenticator {
 
     private void check(SSLSession session) throws PeerRejectedException {
         if (!isNode(session)) {
-            throw new PeerRejectedException("the peer's certificate, " + subject(session) + ", is not a node certificate; its common name must match " + namesText
-                    + " (cluster.ssl.names)");
+            throw new PeerRejectedException("the peer's certificate, " + subject(session)
+                    + ", is not a node certificate; its common name must match " + namesText + " (cluster.ssl.names)");
         }
     }
 
     /** Returns whether the TLS peer is a node. Valid only for connections that trust the nodes' CA alone. */
     public boolean isNode(SSLSession session) {
         String subject = subject(session);
-        return !subject.isEmpty() && names.stream().anyMatch(name -> name.matcher(subject).matches());
+        return !subject.isEmpty()
+                && names.stream().anyMatch(name -> name.matcher(subject).matches());
     }
 
     /** Returns whether this node's certificate is valid for that host name or address. */
     public boolean isValidFor(String host) {
         int dot = host.indexOf('.');
-        return hosts().stream().anyMatch(name -> name.equalsIgnoreCase(host) || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot))
-                || isSameAddress(name, host));
+        return hosts().stream()
+                .anyMatch(name -> name.equalsIgnoreCase(host)
+                        || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot))
+                        || isSameAddress(name, host));
     }
 
     private static boolean isSameAddress(String one, String other) {
@@ -124,7 +131,11 @@ public final class NodeCertificates implements PeerAuthenticator {
         try {
             X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
             List<Rdn> parts = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns();
-            return parts.stream().filter(part -> part.getType().equalsIgnoreCase("CN")).map(part -> String.valueOf(part.getValue())).findFirst().orElse("");
+            return parts.stream()
+                    .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                    .map(part -> String.valueOf(part.getValue()))
+                    .findFirst()
+                    .orElse("");
         } catch (SSLPeerUnverifiedException | InvalidNameException e) {
             return "";
         }
@@ -133,7 +144,9 @@ public final class NodeCertificates implements PeerAuthenticator {
     @Override
     public IOException explain(SSLException e, InetSocketAddress other) {
         Instant expires = keys().expires();
-        return expires.isBefore(Instant.now()) ? new PeerRejectedException("this node's certificate expired at " + expires + "; " + CertificateErrors.REISSUE_HINT)
+        return expires.isBefore(Instant.now())
+                ? new PeerRejectedException(
+                        "this node's certificate expired at " + expires + "; " + CertificateErrors.REISSUE_HINT)
                 : CertificateErrors.explainOutgoing(e, other);
     }
 }

@@ -41,14 +41,17 @@ final class PeerKeepAlive {
         ping.get().whenComplete((_, failure) -> {
             long now = System.nanoTime();
             // An earlier release rejects the unknown request, which also proves that it is alive.
-            boolean isAlive = failure == null || failure instanceof PeerRejectedException || failure.getCause() instanceof PeerRejectedException;
+            boolean isAlive = failure == null
+                    || failure instanceof PeerRejectedException
+                    || failure.getCause() instanceof PeerRejectedException;
             if (!isAlive && now - lastResponseAt >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)) {
                 LOG.debug("keep-alive timed out, closing {}: {}", watched, failure.toString());
                 watched.forEach(PeerStream::close);
             }
             watched.removeIf(stream -> !stream.isOpen());
             if (!watched.isEmpty()) {
-                CompletableFuture.delayedExecutor(INTERVAL_MILLIS, TimeUnit.MILLISECONDS).execute(() -> probe(isAlive ? now : lastResponseAt));
+                CompletableFuture.delayedExecutor(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)
+                        .execute(() -> probe(isAlive ? now : lastResponseAt));
                 return;
             }
             isProbing.set(false);

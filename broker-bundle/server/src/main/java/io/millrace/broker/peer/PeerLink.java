@@ -26,8 +26,7 @@ final class PeerLink implements AutoCloseable {
     private static final int MAX_QUEUED = 4096;
     private static final byte[] EMPTY = {};
 
-    private record Outgoing(long id, ByteBuffer frame) {
-    }
+    private record Outgoing(long id, ByteBuffer frame) {}
 
     private final InetSocketAddress address;
     private final Supplier<Hello> hello;
@@ -36,11 +35,16 @@ final class PeerLink implements AutoCloseable {
     private final LinkedBlockingQueue<Outgoing> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
     private final Map<Long, CompletableFuture<ByteBuffer>> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong(ONE_WAY_ID);
-    private final PeerKeepAlive keepAlive = new PeerKeepAlive(() -> request(Call.PING, EMPTY, PeerKeepAlive.TIMEOUT_MILLIS));
+    private final PeerKeepAlive keepAlive =
+            new PeerKeepAlive(() -> request(Call.PING, EMPTY, PeerKeepAlive.TIMEOUT_MILLIS));
     private volatile PeerStream stream;
     private volatile boolean closed;
 
-    PeerLink(InetSocketAddress address, Supplier<Hello> hello, PeerAuthenticator authenticator, IntSupplier oldestVersion) {
+    PeerLink(
+            InetSocketAddress address,
+            Supplier<Hello> hello,
+            PeerAuthenticator authenticator,
+            IntSupplier oldestVersion) {
         this.oldestVersion = oldestVersion;
         this.address = address;
         this.hello = hello;
@@ -67,13 +71,18 @@ final class PeerLink implements AutoCloseable {
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         pending.put(id, response);
         if (closed || !queue.offer(new Outgoing(id, frame(id, call, payload)))) {
-            response.completeExceptionally(new IOException("cannot send to the node at " + address + ": the link is closed or its queue is full"));
+            response.completeExceptionally(new IOException(
+                    "cannot send to the node at " + address + ": the link is closed or its queue is full"));
         }
         return response.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> pending.remove(id));
     }
 
     private static ByteBuffer frame(long id, Call call, byte[] bytes) {
-        return ByteBuffer.allocate(Long.BYTES + 1 + bytes.length).putLong(id).put(call.number()).put(bytes).flip();
+        return ByteBuffer.allocate(Long.BYTES + 1 + bytes.length)
+                .putLong(id)
+                .put(call.number())
+                .put(bytes)
+                .flip();
     }
 
     private void run() {
@@ -129,7 +138,8 @@ final class PeerLink implements AutoCloseable {
                     continue;
                 }
                 if (isRejected) {
-                    response.completeExceptionally(new PeerRejectedException(StandardCharsets.UTF_8.decode(frame).toString()));
+                    response.completeExceptionally(new PeerRejectedException(
+                            StandardCharsets.UTF_8.decode(frame).toString()));
                 } else {
                     response.complete(frame);
                 }
@@ -137,7 +147,8 @@ final class PeerLink implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             LOG.debug("connection to the node at {} closed: {}", address, e.toString());
             disconnect(from);
-            IOException lost = new IOException("the connection to the node at " + address + " was closed: " + e.getMessage());
+            IOException lost =
+                    new IOException("the connection to the node at " + address + " was closed: " + e.getMessage());
             pending.values().forEach(response -> response.completeExceptionally(lost));
         }
     }

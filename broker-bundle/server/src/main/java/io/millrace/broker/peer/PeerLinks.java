@@ -37,7 +37,9 @@ public final class PeerLinks implements AutoCloseable {
     public static InetSocketAddress parse(String address) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
-        return new InetSocketAddress(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, Integer.parseInt(address.substring(colon + 1)));
+        return new InetSocketAddress(
+                host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
+                Integer.parseInt(address.substring(colon + 1)));
     }
 
     /** Sends a one-way message, which may be lost. */

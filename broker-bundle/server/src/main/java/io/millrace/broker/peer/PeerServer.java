@@ -35,6 +35,7 @@ public final class PeerServer implements AutoCloseable {
     private static final long HANDSHAKE_TIMEOUT_SECONDS = 10;
     /** Each pending handshake is cheap, and a real node completes it in milliseconds. */
     private static final int MAX_PENDING_HANDSHAKES = 1_000;
+
     private static final int LOG_INTERVAL_SECONDS = 10;
     private static final int MAX_LOGGED_REASONS = 100;
 
@@ -57,6 +58,7 @@ public final class PeerServer implements AutoCloseable {
     private final Set<PeerStream> streams = ConcurrentHashMap.newKeySet();
     /** When each rejection reason was last logged. */
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
+
     private final AtomicInteger pendingHandshakes = new AtomicInteger();
     private volatile boolean closed;
 
@@ -80,8 +82,11 @@ public final class PeerServer implements AutoCloseable {
                 throw e;
             }
         } catch (IOException | RuntimeException e) {
-            throw new IllegalStateException("cannot listen for other nodes on " + address.getHostString() + ":" + address.getPort() + ": " + e.getMessage()
-                    + "; stop the program that uses it or set cluster.listen to another address", e);
+            throw new IllegalStateException(
+                    "cannot listen for other nodes on " + address.getHostString() + ":" + address.getPort() + ": "
+                            + e.getMessage()
+                            + "; stop the program that uses it or set cluster.listen to another address",
+                    e);
         }
     }
 
@@ -104,7 +109,9 @@ public final class PeerServer implements AutoCloseable {
             while (!closed) {
                 try {
                     SocketChannel channel = server.accept();
-                    Thread.ofVirtual().name("node at " + channel.getRemoteAddress()).start(() -> serve(channel, host, authenticator));
+                    Thread.ofVirtual()
+                            .name("node at " + channel.getRemoteAddress())
+                            .start(() -> serve(channel, host, authenticator));
                 } catch (ClosedChannelException e) {
                     return;
                 } catch (IOException | RuntimeException e) {
@@ -145,7 +152,10 @@ public final class PeerServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("{}: unexpected error on the peer connection", Thread.currentThread().getName(), e);
+            LOG.error(
+                    "{}: unexpected error on the peer connection",
+                    Thread.currentThread().getName(),
+                    e);
         }
     }
 
@@ -181,7 +191,8 @@ public final class PeerServer implements AutoCloseable {
     private Hello handshake(PeerStream stream, Host host) throws IOException {
         try {
             ByteBuffer first = stream.read(MAX_HELLO_BYTES);
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(first.array(), first.position(), first.remaining()));
+            DataInputStream in =
+                    new DataInputStream(new ByteArrayInputStream(first.array(), first.position(), first.remaining()));
             Hello hello = Hello.read(in);
             stream.setVersion(ProtocolVersions.from(host.oldestVersion()).negotiate(ProtocolVersions.read(in)));
             host.check(hello);
@@ -197,7 +208,9 @@ public final class PeerServer implements AutoCloseable {
     /** Returns whether the failure indicates that this node uses TLS and the other does not. */
     public static boolean isPlaintextPeer(IOException e) {
         String message = String.valueOf(e.getMessage());
-        return e instanceof EOFException || message.contains("went away") || message.contains("nrecognized SSL message");
+        return e instanceof EOFException
+                || message.contains("went away")
+                || message.contains("nrecognized SSL message");
     }
 
     /**
@@ -207,7 +220,10 @@ public final class PeerServer implements AutoCloseable {
      */
     public static ByteBuffer redirect(String address) throws IOException {
         ByteBuffer response = handshakeResponse(REDIRECT_PREFIX + address);
-        return ByteBuffer.allocate(Integer.BYTES + response.remaining()).putInt(response.remaining()).put(response).flip();
+        return ByteBuffer.allocate(Integer.BYTES + response.remaining())
+                .putInt(response.remaining())
+                .put(response)
+                .flip();
     }
 
     /** @param rejection the reason for a rejection; empty if the connection is accepted */
@@ -224,12 +240,14 @@ public final class PeerServer implements AutoCloseable {
      *
      * @throws PeerRejectedException if it rejects the connection
      */
-    public static PeerStream connect(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator) throws IOException {
+    public static PeerStream connect(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator)
+            throws IOException {
         return connect(address, hello, authenticator, 1);
     }
 
     /** @param oldest the oldest acceptable peer protocol version */
-    public static PeerStream connect(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator, int oldest) throws IOException {
+    public static PeerStream connect(
+            InetSocketAddress address, Hello hello, PeerAuthenticator authenticator, int oldest) throws IOException {
         try {
             return connectOnce(address, hello, authenticator, oldest);
         } catch (PeerRejectedException | PeerRedirectException | ConnectException e) {
@@ -242,7 +260,8 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    private static PeerStream connectOnce(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator, int oldest) throws IOException {
+    private static PeerStream connectOnce(
+            InetSocketAddress address, Hello hello, PeerAuthenticator authenticator, int oldest) throws IOException {
         PeerStream stream = PeerStream.connect(address, authenticator);
         CompletableFuture<Void> handshakeDone = PeerStream.closeAfter(HANDSHAKE_TIMEOUT_SECONDS, stream.channel());
         try {
@@ -251,7 +270,8 @@ public final class PeerServer implements AutoCloseable {
             hello.write(out);
             ProtocolVersions.SUPPORTED.write(out);
             stream.write(ByteBuffer.wrap(bytes.toByteArray()));
-            DataInputStream response = new DataInputStream(new ByteArrayInputStream(stream.read().array()));
+            DataInputStream response =
+                    new DataInputStream(new ByteArrayInputStream(stream.read().array()));
             String rejection = response.readUTF();
             if (rejection.startsWith(REDIRECT_PREFIX)) {
                 throw new PeerRedirectException(rejection.substring(REDIRECT_PREFIX.length()));

@@ -43,6 +43,7 @@ public final class PeerStream implements AutoCloseable {
     private final SocketChannel channel;
     /** Null on a plaintext connection. */
     private final TlsChannel tls;
+
     private final ReentrantLock writeLock = new ReentrantLock();
     private final ByteBuffer size = ByteBuffer.allocate(Integer.BYTES);
 
@@ -81,7 +82,9 @@ public final class PeerStream implements AutoCloseable {
         first.flip();
         // A hello is short, so the first byte of its size is 0. A TLS handshake starts with 22.
         boolean isPlaintext = first.hasRemaining() && first.get(0) == 0;
-        return isPlaintext ? new PeerStream(channel, null, first) : new PeerStream(channel, authenticator.authenticateIncoming(channel, first), EMPTY);
+        return isPlaintext
+                ? new PeerStream(channel, null, first)
+                : new PeerStream(channel, authenticator.authenticateIncoming(channel, first), EMPTY);
     }
 
     /** @throws IOException if the connection is refused or times out */
@@ -90,7 +93,8 @@ public final class PeerStream implements AutoCloseable {
         try {
             channel.socket().connect(address, CONNECT_MILLIS);
             configure(channel);
-            return new PeerStream(channel, authenticator.isSecured() ? tlsHandshake(channel, address, authenticator) : null, EMPTY);
+            return new PeerStream(
+                    channel, authenticator.isSecured() ? tlsHandshake(channel, address, authenticator) : null, EMPTY);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e instanceof IOException io ? io : new IOException(e);
@@ -98,7 +102,8 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /** Performs the TLS handshake with a timeout, because the other side may never respond. */
-    private static TlsChannel tlsHandshake(SocketChannel channel, InetSocketAddress address, PeerAuthenticator authenticator) throws IOException {
+    private static TlsChannel tlsHandshake(
+            SocketChannel channel, InetSocketAddress address, PeerAuthenticator authenticator) throws IOException {
         CompletableFuture<Void> done = closeAfter(TLS_TIMEOUT_SECONDS, channel);
         try {
             return authenticator.authenticateOutgoing(channel, address);
@@ -136,7 +141,8 @@ public final class PeerStream implements AutoCloseable {
             throw new SSLException("the other node requires TLS");
         }
         if (bytes < 0 || bytes > maxBytes) {
-            throw new IOException("a frame of " + bytes + " bytes; at most " + maxBytes + " are allowed on this peer connection");
+            throw new IOException(
+                    "a frame of " + bytes + " bytes; at most " + maxBytes + " are allowed on this peer connection");
         }
         return bytes;
     }
@@ -157,14 +163,19 @@ public final class PeerStream implements AutoCloseable {
     }
 
     public void write(ByteBuffer frame) throws IOException {
-        write(frame, 0, _ -> { });
+        write(frame, 0, _ -> {});
     }
 
     /** @param bytes the number of bytes that the body writes after the head */
     public void write(ByteBuffer head, int bytes, Body body) throws IOException {
         writeLock.lock();
         try {
-            ByteBuffer[] buffers = {ByteBuffer.allocate(Integer.BYTES).putInt(head.remaining() + bytes).flip(), head};
+            ByteBuffer[] buffers = {
+                ByteBuffer.allocate(Integer.BYTES)
+                        .putInt(head.remaining() + bytes)
+                        .flip(),
+                head
+            };
             while (head.hasRemaining() || buffers[0].hasRemaining()) {
                 if (tls == null) {
                     channel.write(buffers);
@@ -172,7 +183,7 @@ public final class PeerStream implements AutoCloseable {
                     tls.write(buffers, 0, buffers.length);
                 }
             }
-            body.writeTo(tls == null ? new BlockingOutput(channel) : new TlsOutput(tls, () -> { }));
+            body.writeTo(tls == null ? new BlockingOutput(channel) : new TlsOutput(tls, () -> {}));
         } finally {
             writeLock.unlock();
         }

@@ -24,9 +24,10 @@ record ProtocolVersions(short min, short max) {
     short negotiate(ProtocolVersions other) throws PeerRejectedException {
         short common = (short) Math.min(max, other.max);
         if (common < Math.max(min, other.min)) {
-            throw new PeerRejectedException("the nodes have no version of the peer protocol in common (" + other + " and "
-                    + this + "); upgrade the older node."
-                    + " A cluster rejects an earlier release once all its nodes have run a later one");
+            throw new PeerRejectedException(
+                    "the nodes have no version of the peer protocol in common (" + other + " and "
+                            + this + "); upgrade the older node."
+                            + " A cluster rejects an earlier release once all its nodes have run a later one");
         }
         return common;
     }

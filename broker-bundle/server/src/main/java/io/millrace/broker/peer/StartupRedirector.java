@@ -21,6 +21,7 @@ public final class StartupRedirector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartupRedirector.class);
     /** During a normal startup, clients wait in the listener's backlog and are then served. */
     private static final long INITIAL_DELAY_MILLIS = 2_000;
+
     private static final int POLL_MILLIS = 50;
     private static final int TIMEOUT_SECONDS = 10;
     private static final int MAX_FRAME_BYTES = 64 * 1024;

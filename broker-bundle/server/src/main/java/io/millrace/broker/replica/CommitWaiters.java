@@ -10,8 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Callbacks that wait, within one leader epoch, for the replicas to reach an offset. */
 final class CommitWaiters {
 
-    private record Waiter(long offset, Consumer<Errors> callback) {
-    }
+    private record Waiter(long offset, Consumer<Errors> callback) {}
 
     private final PriorityQueue<Waiter> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiter::offset));
 
@@ -38,7 +37,9 @@ final class CommitWaiters {
 
     /** Removes and returns all callbacks, failing them. The next leader may or may not keep their records. */
     List<Runnable> failAll(Errors error) {
-        List<Runnable> callbacks = waiting.stream().<Runnable>map(waiter -> () -> waiter.callback.accept(error)).toList();
+        List<Runnable> callbacks = waiting.stream()
+                .<Runnable>map(waiter -> () -> waiter.callback.accept(error))
+                .toList();
         waiting.clear();
         return callbacks;
     }

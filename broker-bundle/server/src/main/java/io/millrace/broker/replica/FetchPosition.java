@@ -7,5 +7,4 @@ package io.millrace.broker.replica;
  * @param offset the follower's log end offset
  * @param lastEpoch the last leader epoch in the follower's log, by which the leader detects divergence
  */
-public record FetchPosition(int leaderEpoch, long offset, int lastEpoch) {
-}
+public record FetchPosition(int leaderEpoch, long offset, int lastEpoch) {}

@@ -9,5 +9,4 @@ package io.millrace.broker.replica;
  * @param diverging the diverging epoch, to which the follower must truncate; null if its log is a prefix of the
  *     leader's
  */
-public record FetchResult(long startOffset, long highWatermark, long awaited, EpochEnd diverging) {
-}
+public record FetchResult(long startOffset, long highWatermark, long awaited, EpochEnd diverging) {}

@@ -11,10 +11,15 @@ record FollowerCursor(ReplicateAck.Progress progress, long awaited, long highWat
 
     /** @param previous null if the follower has not reported its progress yet */
     static FollowerCursor of(ReplicateAck.Progress reported, FollowerCursor previous) {
-        if (previous == null || previous.position().leaderEpoch() != reported.position().leaderEpoch()) {
+        if (previous == null
+                || previous.position().leaderEpoch() != reported.position().leaderEpoch()) {
             return new FollowerCursor(reported, 0, 0, 0);
         }
-        return new FollowerCursor(reported, previous.awaited, previous.position().equals(reported.position()) ? previous.highWatermark : 0, previous.logStartOffset);
+        return new FollowerCursor(
+                reported,
+                previous.awaited,
+                previous.position().equals(reported.position()) ? previous.highWatermark : 0,
+                previous.logStartOffset);
     }
 
     FetchPosition position() {
@@ -22,12 +27,15 @@ record FollowerCursor(ReplicateAck.Progress progress, long awaited, long highWat
     }
 
     FollowerCursor afterSending(FetchResult result) {
-        return new FollowerCursor(progress, Math.max(awaited, result.awaited()), result.highWatermark(), result.startOffset());
+        return new FollowerCursor(
+                progress, Math.max(awaited, result.awaited()), result.highWatermark(), result.startOffset());
     }
 
     /** Whether the result must be sent at once, even without records. */
     boolean isUrgent(FetchResult result) {
-        return result.diverging() != null || result.awaited() > Math.max(awaited, progress.journaled()) || result.startOffset() > position().offset()
+        return result.diverging() != null
+                || result.awaited() > Math.max(awaited, progress.journaled())
+                || result.startOffset() > position().offset()
                 || result.startOffset() > Math.max(logStartOffset, progress.logStartOffset());
     }
 

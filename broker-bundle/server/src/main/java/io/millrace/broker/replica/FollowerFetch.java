@@ -8,5 +8,4 @@ package io.millrace.broker.replica;
  * @param journaled the offset after its last record on stable storage; equals {@code appended} with
  *     {@code write.caching}
  */
-public record FollowerFetch(int replica, long nodeEpoch, long appended, long journaled) {
-}
+public record FollowerFetch(int replica, long nodeEpoch, long appended, long journaled) {}

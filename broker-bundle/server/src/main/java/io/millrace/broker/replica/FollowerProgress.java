@@ -43,7 +43,12 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
         }
         long before = same ? caughtUpAt : NEVER;
         boolean reached = same && goal.isReached(furthest, stable);
-        return new FollowerProgress(fetch.nodeEpoch(), furthest, stable, reached ? Math.max(before, goal.at) : before, reached || !same ? now : goal);
+        return new FollowerProgress(
+                fetch.nodeEpoch(),
+                furthest,
+                stable,
+                reached ? Math.max(before, goal.at) : before,
+                reached || !same ? now : goal);
     }
 
     /** Whether the follower has all of the leader's records, or had them within the lag limit. */

@@ -100,15 +100,23 @@ final class FollowerReplica {
     private void requireTombstones(MemoryRecords next) {
         if (mayMissTombstones && MissedTombstones.skipOffsets(next, log.endOffset())) {
             log.replica().markDamaged(log.startOffset());
-            throw new KafkaException("this replica is older than delete.retention.ms and the leader has compacted the records after it, so it is copied again from the start");
+            throw new KafkaException(
+                    "this replica is older than delete.retention.ms and the leader has compacted the records after it,"
+                            + " so it is copied again from the start");
         }
     }
 
     private void truncate(long offset) {
         if (offset < highWatermark) {
             List<Path> copies = log.replica().copyFrom(offset);
-            LOG.error("{}: truncating offsets {} to {}, which were below the high watermark: the leader of epoch {} does not have them,"
-                    + " as after an unclean leader election; they are kept in {}", log.topicPartition(), offset, highWatermark - 1, leaderEpoch, copies);
+            LOG.error(
+                    "{}: truncating offsets {} to {}, which were below the high watermark: the leader of epoch {} does"
+                            + " not have them, as after an unclean leader election; they are kept in {}",
+                    log.topicPartition(),
+                    offset,
+                    highWatermark - 1,
+                    leaderEpoch,
+                    copies);
         }
         log.truncateTo(offset);
     }

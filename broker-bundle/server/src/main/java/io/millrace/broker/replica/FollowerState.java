@@ -64,7 +64,8 @@ public final class FollowerState {
         // After one truncation the logs may still diverge earlier. Only a result without a diverging epoch confirms a
         // match.
         matchesLeader |= result.diverging() == null;
-        highWatermark = Math.min(matchesLeader ? Math.max(highWatermark, result.highWatermark()) : highWatermark, log.endOffset());
+        highWatermark = Math.min(
+                matchesLeader ? Math.max(highWatermark, result.highWatermark()) : highWatermark, log.endOffset());
     }
 
     /**

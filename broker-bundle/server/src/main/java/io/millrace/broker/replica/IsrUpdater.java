@@ -61,21 +61,33 @@ final class IsrUpdater implements AutoCloseable {
         Map<IsrChangeRequest, LeaderReplica> requests = new LinkedHashMap<>();
         leaders.get().forEach(leader -> leader.proposeIsrChange().ifPresent(request -> requests.put(request, leader)));
         if (!requests.isEmpty()) {
-            commit(requests.keySet()).forEach((request, error) -> requests.get(request).onIsrChangeResponse(request, error));
+            commit(requests.keySet())
+                    .forEach((request, error) -> requests.get(request).onIsrChangeResponse(request, error));
         }
     }
 
     private void resign(LeaderReplica leader) {
         ClusterImage image = images.image();
-        List<MetadataRecord> records = image.topic(leader.log().topicId()).map(topic -> DiskFailure.withdraw(image, topic,
-                leader.log().topicPartition().partition(), self, !leader.log().isOnline())).orElse(List.of());
+        List<MetadataRecord> records = image.topic(leader.log().topicId())
+                .map(topic -> DiskFailure.withdraw(
+                        image,
+                        topic,
+                        leader.log().topicPartition().partition(),
+                        self,
+                        !leader.log().isOnline()))
+                .orElse(List.of());
         try {
             if (!records.isEmpty()) {
                 images.commit(image, records);
-                LOG.warn("{}: this node's disk accepts no writes; leadership moved to another node", leader.log().topicPartition());
+                LOG.warn(
+                        "{}: this node's disk accepts no writes; leadership moved to another node",
+                        leader.log().topicPartition());
             }
         } catch (ImageChangedException | KafkaException e) {
-            LOG.debug("{}: cannot move leadership now, will retry: {}", leader.log().topicPartition(), e.toString());
+            LOG.debug(
+                    "{}: cannot move leadership now, will retry: {}",
+                    leader.log().topicPartition(),
+                    e.toString());
         }
     }
 
@@ -97,7 +109,10 @@ final class IsrUpdater implements AutoCloseable {
             } catch (ImageChangedException e) {
                 LOG.trace("{}", e.getMessage());
             } catch (KafkaException e) {
-                LOG.warn("ISR change for {} partitions was not confirmed by the metadata quorum: {}", requests.size(), e.getMessage());
+                LOG.warn(
+                        "ISR change for {} partitions was not confirmed by the metadata quorum: {}",
+                        requests.size(),
+                        e.getMessage());
                 requests.forEach(request -> results.put(request, Errors.REQUEST_TIMED_OUT));
                 return results;
             }

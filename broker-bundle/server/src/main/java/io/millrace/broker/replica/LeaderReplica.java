@@ -35,6 +35,7 @@ final class LeaderReplica implements CommitTracker {
     private final ReentrantLock lock = new ReentrantLock();
     /** Guarded by {@link #lock}. */
     private final LeaderState state;
+
     private boolean ended;
     private volatile boolean isLatestOffsetKnown;
 
@@ -49,17 +50,25 @@ final class LeaderReplica implements CommitTracker {
      * @param highWatermark the last high watermark that this node knew
      * @param clock milliseconds from any origin
      */
-    static LeaderReplica begin(int self, PartitionId id, PartitionAssignment assigned, PartitionLog log, long highWatermark, long maxLagMs, LongSupplier clock) {
+    static LeaderReplica begin(
+            int self,
+            PartitionId id,
+            PartitionAssignment assigned,
+            PartitionLog log,
+            long highWatermark,
+            long maxLagMs,
+            LongSupplier clock) {
         // A log whose disk is missing has no offsets. The node still leads it, and resigns as soon as another node can
         // lead.
         boolean isOnline = log.isOnline();
         long known = isOnline ? Math.max(highWatermark, log.startOffset()) : 0;
-        LeaderState state = new LeaderState(self, assigned, isOnline ? log.endOffset() : 0, log.storedOffset(), known, maxLagMs, clock.getAsLong());
+        LeaderState state = new LeaderState(
+                self, assigned, isOnline ? log.endOffset() : 0, log.storedOffset(), known, maxLagMs, clock.getAsLong());
         LeaderReplica leader = new LeaderReplica(id, log, clock, state);
         log.lead(state.leaderEpoch(), leader, state.highWatermark());
         log.addListener(leader.logListener);
         // Pick up whatever has reached the disk meanwhile.
-        leader.updateState(() -> { });
+        leader.updateState(() -> {});
         return leader;
     }
 
@@ -88,7 +97,8 @@ final class LeaderReplica implements CommitTracker {
         lock.lock();
         try {
             if (!state.canAcknowledge()) {
-                throw Errors.NOT_ENOUGH_REPLICAS.exception(log.topicPartition() + " has too few in-sync replicas for acks=all (min.insync.replicas)");
+                throw Errors.NOT_ENOUGH_REPLICAS.exception(
+                        log.topicPartition() + " has too few in-sync replicas for acks=all (min.insync.replicas)");
             }
         } finally {
             lock.unlock();
@@ -118,7 +128,7 @@ final class LeaderReplica implements CommitTracker {
 
     /** Called when more of the log may be on stable storage. */
     private void onStored() {
-        updateState(() -> { });
+        updateState(() -> {});
     }
 
     /** Records the progress and the log start offset of a follower whose log is a prefix of this one. */
@@ -177,7 +187,8 @@ final class LeaderReplica implements CommitTracker {
         }
         try {
             if (future.get() != Errors.NONE) {
-                throw new NotLeaderOrFollowerException(log.topicPartition() + ": leadership was lost, so it is unknown whether records were committed before offset "
+                throw new NotLeaderOrFollowerException(log.topicPartition()
+                        + ": leadership was lost, so it is unknown whether records were committed before offset "
                         + offset);
             }
         } catch (ExecutionException e) {

@@ -34,15 +34,18 @@ public final class LeaderState {
      * nothing is written.
      */
     private final Map<Integer, FollowerFetch> earlyFetches = new HashMap<>();
+
     private final CommitWaiters waiters = new CommitWaiters();
     /** The followers' log start offsets, and the DeleteRecords requests that wait for them to advance. */
     private final Map<Integer, Long> logStartOffsets = new HashMap<>();
+
     private final CommitWaiters deletions = new CommitWaiters();
     /**
      * All replicas that were proposed for the ISR in the current partition epoch (Kafka's maximal ISR). Any of the
      * proposals may have been committed, even one that was rejected before.
      */
     private final Set<Integer> proposedIsr = new HashSet<>();
+
     private PartitionAssignment assigned;
     private long appended;
     private long journaled;
@@ -58,7 +61,14 @@ public final class LeaderState {
      * @param highWatermark the last high watermark that this node knew; never above the true one
      * @param maxLagMs {@code replica.lag.time.max.ms}
      */
-    public LeaderState(int self, PartitionAssignment assigned, long appended, long journaled, long highWatermark, long maxLagMs, long now) {
+    public LeaderState(
+            int self,
+            PartitionAssignment assigned,
+            long appended,
+            long journaled,
+            long highWatermark,
+            long maxLagMs,
+            long now) {
         this.self = self;
         this.assigned = assigned;
         this.maxLagMs = maxLagMs;
@@ -69,8 +79,11 @@ public final class LeaderState {
         this.awaited = appended;
         this.highWatermark = Math.min(highWatermark, appended);
         for (int replica : assigned.state().replicas()) {
-            long nodeEpoch = assigned.nodes().node(replica).map(NodeImage::epoch).orElse(-1L);
-            followers.put(replica, FollowerProgress.unknown(nodeEpoch, assigned.state().isr().contains(replica), leaderPosition(now)));
+            long nodeEpoch =
+                    assigned.nodes().node(replica).map(NodeImage::epoch).orElse(-1L);
+            followers.put(
+                    replica,
+                    FollowerProgress.unknown(nodeEpoch, assigned.state().isr().contains(replica), leaderPosition(now)));
         }
         advanceHighWatermark(now);
     }
@@ -128,7 +141,8 @@ public final class LeaderState {
 
     /** Records a follower's progress. */
     public void fetched(FollowerFetch fetch, long now) {
-        if (followers.computeIfPresent(fetch.replica(), (_, progress) -> progress.with(fetch, leaderPosition(now))) == null) {
+        if (followers.computeIfPresent(fetch.replica(), (_, progress) -> progress.with(fetch, leaderPosition(now)))
+                == null) {
             earlyFetches.put(fetch.replica(), fetch);
         }
         advanceHighWatermark(now);
@@ -184,12 +198,21 @@ public final class LeaderState {
         if (deletions.isEmpty()) {
             return due;
         }
-        return Stream.concat(due.stream(), (ended ? deletions.failAll(Errors.NOT_LEADER_OR_FOLLOWER) : deletions.completeUpTo(lowWatermark())).stream()).toList();
+        return Stream.concat(
+                        due.stream(),
+                        (ended
+                                        ? deletions.failAll(Errors.NOT_LEADER_OR_FOLLOWER)
+                                        : deletions.completeUpTo(lowWatermark()))
+                                .stream())
+                .toList();
     }
 
     private long lowWatermark() {
-        return followers.keySet().stream().filter(replica -> replica != self && (isInSync(replica) || proposedIsr.contains(replica)))
-                .mapToLong(replica -> logStartOffsets.getOrDefault(replica, 0L)).min().orElse(Long.MAX_VALUE);
+        return followers.keySet().stream()
+                .filter(replica -> replica != self && (isInSync(replica) || proposedIsr.contains(replica)))
+                .mapToLong(replica -> logStartOffsets.getOrDefault(replica, 0L))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Ends leadership, because of a new leader epoch or a lost lease. {@link #due} then fails all callbacks. */
@@ -199,7 +222,8 @@ public final class LeaderState {
 
     /**
      * Returns the ISR change to request from the controller, if one is needed: an ISR shrink for followers that lag, an
-     * ISR expansion for those that have caught up. {@link #onIsrChangeResponse} must follow, with any error if there is no
+     * ISR expansion for those that have caught up. {@link #onIsrChangeResponse} must follow, with any error if there is
+     * no
      * response.
      */
     public Optional<IsrChangeRequest> proposeIsrChange(long now) {
@@ -209,24 +233,38 @@ public final class LeaderState {
         Map<Integer, Long> members = new HashMap<>();
         for (int replica : assigned.state().replicas()) {
             FollowerProgress progress = followers.get(replica);
-            if (replica == self || (isInSync(replica) ? progress.isCaughtUp(leaderPosition(now), maxLagMs) : mayJoinIsr(replica, progress))) {
-                members.put(replica, assigned.nodes().node(replica).map(NodeImage::epoch).orElse(-1L));
+            if (replica == self
+                    || (isInSync(replica)
+                            ? progress.isCaughtUp(leaderPosition(now), maxLagMs)
+                            : mayJoinIsr(replica, progress))) {
+                members.put(
+                        replica,
+                        assigned.nodes().node(replica).map(NodeImage::epoch).orElse(-1L));
             }
         }
-        if (members.keySet().equals(Set.copyOf(assigned.state().isr())) && members.keySet().containsAll(proposedIsr)) {
+        if (members.keySet().equals(Set.copyOf(assigned.state().isr()))
+                && members.keySet().containsAll(proposedIsr)) {
             return Optional.empty();
         }
         isrChangeInFlight = true;
         proposedIsr.addAll(members.keySet());
         PartitionState state = assigned.state();
-        return Optional.of(new IsrChangeRequest(assigned.topic(), assigned.index(), self, members.get(self), state.leaderEpoch(), state.partitionEpoch(), members));
+        return Optional.of(new IsrChangeRequest(
+                assigned.topic(),
+                assigned.index(),
+                self,
+                members.get(self),
+                state.leaderEpoch(),
+                state.partitionEpoch(),
+                members));
     }
 
     /** Handles the controller's response to an ISR change. The change takes effect only when the image has it. */
     public void onIsrChangeResponse(IsrChangeRequest request, Errors error) {
         boolean isCurrent = request.partitionEpoch() == assigned.state().partitionEpoch();
         // These results mean that a newer partition state will arrive.
-        boolean isSuperseded = error == Errors.NONE || error == Errors.INVALID_UPDATE_VERSION || error == Errors.FENCED_LEADER_EPOCH;
+        boolean isSuperseded =
+                error == Errors.NONE || error == Errors.INVALID_UPDATE_VERSION || error == Errors.FENCED_LEADER_EPOCH;
         if (isCurrent && !isSuperseded) {
             isrChangeInFlight = false;
         }
@@ -241,7 +279,8 @@ public final class LeaderState {
      * leaders, whose last high watermark this leader may not know.
      */
     private boolean mayJoinIsr(int replica, FollowerProgress progress) {
-        return assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.appended() >= Math.max(highWatermark, epochStartOffset)
+        return assigned.nodes().isLive(replica, progress.nodeEpoch())
+                && progress.appended() >= Math.max(highWatermark, epochStartOffset)
                 && progress.journaled() >= Math.max(committed, epochStartOffset);
     }
 
@@ -270,7 +309,9 @@ public final class LeaderState {
      * A follower that is about to join the ISR also counts. Otherwise it would never catch up with the others' commits.
      */
     private boolean countsForHighWatermark(int replica, FollowerProgress progress, long now) {
-        return isInSync(replica) || proposedIsr.contains(replica)
-                || assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.isCaughtUp(leaderPosition(now), maxLagMs);
+        return isInSync(replica)
+                || proposedIsr.contains(replica)
+                || assigned.nodes().isLive(replica, progress.nodeEpoch())
+                        && progress.isCaughtUp(leaderPosition(now), maxLagMs);
     }
 }

@@ -12,7 +12,9 @@ final class MissedTombstones {
 
     private MissedTombstones() {}
 
-    /** A tombstone that was written after the replica's newest record is kept for at least {@code delete.retention.ms}. */
+    /**
+     * A tombstone that was written after the replica's newest record is kept for at least {@code delete.retention.ms}.
+     */
     static boolean mayHaveExpired(long newestTimestamp, long deleteRetentionMs, long now) {
         return now - newestTimestamp >= deleteRetentionMs;
     }

@@ -16,7 +16,12 @@ public record PartitionAssignment(Uuid topic, int index, PartitionState state, C
 
     public static PartitionAssignment of(ClusterImage image, TopicImage topic, int index) {
         PartitionState state = image.partition(topic, index);
-        return new PartitionAssignment(topic.id(), index, state, image.nodes(), Replication.minIsr(image, topic, state.establishedReplicaCount()));
+        return new PartitionAssignment(
+                topic.id(),
+                index,
+                state,
+                image.nodes(),
+                Replication.minIsr(image, topic, state.establishedReplicaCount()));
     }
 
     /** Whether the ISR is large enough for {@code acks=all}. If not, such a request is rejected before any write. */

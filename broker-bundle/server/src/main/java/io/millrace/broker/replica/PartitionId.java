@@ -9,7 +9,9 @@ public record PartitionId(Uuid topic, int index) {
     public static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     public void write(ByteBuffer bytes) {
-        bytes.putLong(topic.getMostSignificantBits()).putLong(topic.getLeastSignificantBits()).putInt(index);
+        bytes.putLong(topic.getMostSignificantBits())
+                .putLong(topic.getLeastSignificantBits())
+                .putInt(index);
     }
 
     public static PartitionId read(ByteBuffer bytes) {

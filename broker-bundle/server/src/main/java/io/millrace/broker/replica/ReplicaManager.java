@@ -47,11 +47,13 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
     private final Map<PartitionId, Supplier<ReplicaLogInfo>> offline = new ConcurrentHashMap<>();
     /** Confined to the thread that assigns roles, as are the following fields. */
     private final Map<PartitionId, FollowerReplica> followerReplicas = new HashMap<>();
+
     private final Map<PartitionId, ReplicaReceiver> receivers = new HashMap<>();
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
     /** Logs that this process has found in sync, or has truncated for a repair. */
     private final Set<PartitionId> upToDate = new HashSet<>();
+
     private final Map<Integer, ReplicaReceiver> receiversByLeader = new ConcurrentHashMap<>();
 
     /** Connects to the leaders that this node follows. */
@@ -88,7 +90,9 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
         }
         endLeadership(id);
         stopFollowing(id);
-        leaderReplicas.put(id, LeaderReplica.begin(self, id, assigned, log, highWatermark(id, log), MAX_LAG_MS, ReplicaManager::now));
+        leaderReplicas.put(
+                id,
+                LeaderReplica.begin(self, id, assigned, log, highWatermark(id, log), MAX_LAG_MS, ReplicaManager::now));
     }
 
     @Override
@@ -114,11 +118,16 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
             long known = highWatermark(id, log);
             // Only what is on stable storage may win an election.
             log.requestDurable();
-            offline.put(id, () -> log.isOnline() && log.storedOffset() == log.endOffset() ? LogDescription.of(log, state.leaderEpoch(), known) : null);
+            offline.put(
+                    id,
+                    () -> log.isOnline() && log.storedOffset() == log.endOffset()
+                            ? LogDescription.of(log, state.leaderEpoch(), known)
+                            : null);
         } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
             FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log));
             next.setMayMissTombstones(!upToDate.contains(id) && mayHaveMissedTombstones(log));
-            ReplicaReceiver receiver = receiversByLeader.computeIfAbsent(state.leader(), node -> new ReplicaReceiver(node, dialer));
+            ReplicaReceiver receiver =
+                    receiversByLeader.computeIfAbsent(state.leader(), node -> new ReplicaReceiver(node, dialer));
             followerReplicas.put(id, next);
             receivers.put(id, receiver);
             receiver.add(next);
@@ -141,7 +150,10 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
             replicated.remove(id);
         }
         // The replacement for an unregistered node copies the log from the start, so it needs no tombstones.
-        log.replica().retainTombstones(state.replicas().stream().anyMatch(node -> !state.isr().contains(node) && image.nodes().node(node).isPresent()));
+        log.replica()
+                .retainTombstones(state.replicas().stream()
+                        .anyMatch(node -> !state.isr().contains(node)
+                                && image.nodes().node(node).isPresent()));
         if (state.isr().contains(self)) {
             upToDate.add(id);
             log.replica().repaired();
@@ -156,7 +168,8 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
             return 0;
         }
         Long known = highWatermarks.get(id);
-        return Math.clamp(known != null ? known : log.replica().checkpointedHighWatermark(), log.startOffset(), log.endOffset());
+        return Math.clamp(
+                known != null ? known : log.replica().checkpointedHighWatermark(), log.startOffset(), log.endOffset());
     }
 
     /**
@@ -172,7 +185,10 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
             }
             return true;
         } catch (KafkaException e) {
-            LOG.error("{}: cannot start the repair of this replica, will retry: {}", log.topicPartition(), e.getMessage());
+            LOG.error(
+                    "{}: cannot start the repair of this replica, will retry: {}",
+                    log.topicPartition(),
+                    e.getMessage());
             repair.wake();
             return false;
         }
@@ -184,7 +200,8 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
         }
         try {
             long newest = log.maxTimestamp().map(found -> found.timestamp).orElse(0L);
-            return MissedTombstones.mayHaveExpired(newest, Long.parseLong(log.config().get("delete.retention.ms")), System.currentTimeMillis());
+            return MissedTombstones.mayHaveExpired(
+                    newest, Long.parseLong(log.config().get("delete.retention.ms")), System.currentTimeMillis());
         } catch (KafkaException _) {
             return true;
         }
@@ -218,12 +235,16 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
 
     @Override
     public CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset) {
-        LeaderReplica leader = leaderReplicas.get(new PartitionId(log.topicId(), log.topicPartition().partition()));
-        return leader == null ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER) : leader.deleted(offset);
+        LeaderReplica leader = leaderReplicas.get(
+                new PartitionId(log.topicId(), log.topicPartition().partition()));
+        return leader == null
+                ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
+                : leader.deleted(offset);
     }
 
     private PartitionId id(PartitionLog log, TopicImage topic) {
-        return ids.computeIfAbsent(log.topicPartition(), partition -> new PartitionId(topic.id(), partition.partition()));
+        return ids.computeIfAbsent(
+                log.topicPartition(), partition -> new PartitionId(topic.id(), partition.partition()));
     }
 
     private void endLeadership(PartitionId id) {

@@ -34,6 +34,7 @@ final class ReplicaReceiver implements AutoCloseable {
     private final Set<PartitionId> failing = new HashSet<>();
     /** Guarded by {@code this}, as are the following fields. */
     private final Map<PartitionId, FollowerReplica> replicas = new HashMap<>();
+
     private final Map<PartitionId, Runnable> listeners = new HashMap<>();
     private final Set<PartitionId> pendingAcks = new LinkedHashSet<>();
     private long appliedSequence;
@@ -150,7 +151,11 @@ final class ReplicaReceiver implements AutoCloseable {
                 failing.remove(part.partition());
             } catch (KafkaException e) {
                 if (failing.add(part.partition())) {
-                    LOG.warn("{}: cannot replicate from leader {}, will retry: {}", partition.log().topicPartition(), leader, e.getMessage());
+                    LOG.warn(
+                            "{}: cannot replicate from leader {}, will retry: {}",
+                            partition.log().topicPartition(),
+                            leader,
+                            e.getMessage());
                 }
                 scheduleAckAfter(part.partition(), ERROR_BACKOFF_MS);
             }
@@ -215,7 +220,11 @@ final class ReplicaReceiver implements AutoCloseable {
         List<ReplicateAck.Progress> progress = new ArrayList<>();
         for (PartitionId partition : partitions) {
             FollowerReplica replica = find(partition);
-            progress.add(replica == null ? new ReplicateAck.Progress(partition, new FetchPosition(ReplicateAck.NOT_FOLLOWING, 0, 0), 0, 0) : replica.progress());
+            progress.add(
+                    replica == null
+                            ? new ReplicateAck.Progress(
+                                    partition, new FetchPosition(ReplicateAck.NOT_FOLLOWING, 0, 0), 0, 0)
+                            : replica.progress());
         }
         try {
             to.write(new ReplicateAck(sequence, progress).bytes());

@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes this node's damaged replicas out of the ISR. That starts a new leader epoch, in which {@link ReplicaManager} truncates
+ * Takes this node's damaged replicas out of the ISR. That starts a new leader epoch, in which {@link ReplicaManager}
+ * truncates
  * the log to before the damage and follows the leader from there.
  */
 final class ReplicaRepair implements AutoCloseable {
@@ -52,7 +53,8 @@ final class ReplicaRepair implements AutoCloseable {
     private void run() {
         try {
             while (!closed) {
-                List<PartitionLog> damaged = logs.stream().filter(ReplicaRepair::isDamaged).toList();
+                List<PartitionLog> damaged =
+                        logs.stream().filter(ReplicaRepair::isDamaged).toList();
                 leftIsrAt.keySet().retainAll(damaged);
                 damaged.forEach(this::leaveIsr);
                 if (damaged.isEmpty()) {
@@ -78,7 +80,8 @@ final class ReplicaRepair implements AutoCloseable {
         }
         ClusterImage image = images.image();
         List<MetadataRecord> records = image.topic(log.topicId())
-                .map(topic -> DiskFailure.onLogDamage(image, topic, log.topicPartition().partition(), self))
+                .map(topic -> DiskFailure.onLogDamage(
+                        image, topic, log.topicPartition().partition(), self))
                 .orElse(List.of());
         try {
             if (!records.isEmpty()) {

@@ -42,8 +42,7 @@ final class ReplicaSender {
     /** The throttle is checked again after this time, because it may have been raised or removed. */
     private static final long MAX_THROTTLE_MS = 1_000;
 
-    private record Prepared(ReplicateRequest request, List<Records> records, int bytes) {
-    }
+    private record Prepared(ReplicateRequest request, List<Records> records, int bytes) {}
 
     private final Hello follower;
     private final PeerStream stream;
@@ -56,17 +55,23 @@ final class ReplicaSender {
     private final Set<PartitionId> pendingUpdates = new HashSet<>();
     /** The offset from which records were last sent. */
     private final Map<PartitionId, Long> sentFrom = new HashMap<>();
+
     private long lastUpdateAt = now();
     private boolean isUpdateDue;
     /** Guarded by {@code this}, as are the following fields. */
     private final Map<PartitionId, FollowerCursor> cursors = new HashMap<>();
+
     private final Set<PartitionId> ready = new LinkedHashSet<>();
     private long sentSequence;
     private long ackedSequence;
     private boolean closed;
 
     /** @param leaders returns null for a partition that this node does not lead */
-    ReplicaSender(Hello follower, PeerStream stream, Function<PartitionId, LeaderReplica> leaders, ReplicationThrottle throttle) {
+    ReplicaSender(
+            Hello follower,
+            PeerStream stream,
+            Function<PartitionId, LeaderReplica> leaders,
+            ReplicationThrottle throttle) {
         this.follower = follower;
         this.stream = stream;
         this.leaders = leaders;
@@ -120,8 +125,12 @@ final class ReplicaSender {
         }
         leader.addListener(listener);
         try {
-            if (diverging(leader.log(), position) == null && position.offset() <= leader.log().endOffset()) {
-                leader.fetched(new FollowerFetch(follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()), progress.logStartOffset());
+            if (diverging(leader.log(), position) == null
+                    && position.offset() <= leader.log().endOffset()) {
+                leader.fetched(
+                        new FollowerFetch(
+                                follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()),
+                        progress.logStartOffset());
             }
         } catch (ApiException e) {
             LOG.debug("{}: {}", leader.log().topicPartition(), e.getMessage());
@@ -134,7 +143,9 @@ final class ReplicaSender {
             return position.offset() > log.endOffset() ? new EpochEnd(log.leaderEpoch(), log.endOffset()) : null;
         }
         PartitionLog.EpochEnd end = log.endOfEpoch(position.lastEpoch());
-        return EpochEnd.diverging(new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset()).orElse(null);
+        return EpochEnd.diverging(
+                        new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset())
+                .orElse(null);
     }
 
     private synchronized void markReady(PartitionId partition) {
@@ -205,7 +216,9 @@ final class ReplicaSender {
         List<ReplicateRequest.Part> parts = new ArrayList<>();
         List<Records> all = new ArrayList<>();
         int bytes = 0;
-        for (Iterator<Map.Entry<PartitionId, FollowerCursor>> iterator = partitions.entrySet().iterator(); iterator.hasNext(); ) {
+        for (Iterator<Map.Entry<PartitionId, FollowerCursor>> iterator =
+                        partitions.entrySet().iterator();
+                iterator.hasNext(); ) {
             Map.Entry<PartitionId, FollowerCursor> entry = iterator.next();
             if (bytes >= MAX_REQUEST_BYTES) {
                 // The remaining partitions go first in the next request.
@@ -239,7 +252,8 @@ final class ReplicaSender {
                 }
                 if (shouldSend) {
                     markSent(entry.getKey(), result);
-                    parts.add(new ReplicateRequest.Part(entry.getKey(), position, result, hasRecords ? records.sizeInBytes() : 0));
+                    parts.add(new ReplicateRequest.Part(
+                            entry.getKey(), position, result, hasRecords ? records.sizeInBytes() : 0));
                     if (hasRecords) {
                         verifyIfRepeated(entry.getKey(), leader.log(), position.offset());
                         all.add(records);
@@ -248,7 +262,11 @@ final class ReplicaSender {
                     }
                 }
             } catch (ApiException e) {
-                LOG.warn("{}: cannot replicate to node {}: {}", leader.log().topicPartition(), follower.node(), e.getMessage());
+                LOG.warn(
+                        "{}: cannot replicate to node {}: {}",
+                        leader.log().topicPartition(),
+                        follower.node(),
+                        e.getMessage());
             }
         }
         return new Prepared(new ReplicateRequest(sentSequence + 1, parts), all, bytes);
@@ -283,7 +301,8 @@ final class ReplicaSender {
 
     private static Records records(PartitionLog log, FetchPosition position) {
         long end = log.endOffset();
-        return position.offset() < log.startOffset() || position.offset() >= end ? MemoryRecords.EMPTY
+        return position.offset() < log.startOffset() || position.offset() >= end
+                ? MemoryRecords.EMPTY
                 : log.read(position.offset(), MAX_PARTITION_BYTES, end, true);
     }
 
@@ -306,6 +325,9 @@ final class ReplicaSender {
             followed = Set.copyOf(cursors.keySet());
             notifyAll();
         }
-        followed.stream().map(leaders).filter(leader -> leader != null).forEach(leader -> leader.removeListener(listener));
+        followed.stream()
+                .map(leaders)
+                .filter(leader -> leader != null)
+                .forEach(leader -> leader.removeListener(listener));
     }
 }

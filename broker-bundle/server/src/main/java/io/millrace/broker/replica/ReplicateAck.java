@@ -18,19 +18,25 @@ record ReplicateAck(long sequence, List<Progress> progress) {
      * @param journaled the offset after the last record on stable storage
      * @param logStartOffset the log start offset; {@link #UNKNOWN_LOG_START} from releases that do not send it
      */
-    record Progress(PartitionId partition, FetchPosition position, long journaled, long logStartOffset) {
-    }
+    record Progress(PartitionId partition, FetchPosition position, long journaled, long logStartOffset) {}
 
     static final int NOT_FOLLOWING = -1;
     /** So high that no DeleteRecords request waits for it. */
     static final long UNKNOWN_LOG_START = Long.MAX_VALUE;
+
     private static final int PROGRESS_BYTES = PartitionId.BYTES + 2 * Integer.BYTES + 2 * Long.BYTES;
 
     ByteBuffer bytes() {
-        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + progress.size() * (PROGRESS_BYTES + Long.BYTES)).putLong(sequence).putInt(progress.size());
+        ByteBuffer bytes = ByteBuffer.allocate(
+                        Long.BYTES + Integer.BYTES + progress.size() * (PROGRESS_BYTES + Long.BYTES))
+                .putLong(sequence)
+                .putInt(progress.size());
         for (Progress entry : progress) {
             entry.partition.write(bytes);
-            bytes.putInt(entry.position.leaderEpoch()).putLong(entry.position.offset()).putInt(entry.position.lastEpoch()).putLong(entry.journaled);
+            bytes.putInt(entry.position.leaderEpoch())
+                    .putLong(entry.position.offset())
+                    .putInt(entry.position.lastEpoch())
+                    .putLong(entry.journaled);
         }
         // The log start offsets come last, where releases that do not know them stop reading.
         progress.forEach(entry -> bytes.putLong(entry.logStartOffset));
@@ -43,8 +49,13 @@ record ReplicateAck(long sequence, List<Progress> progress) {
         int startOffsetsAt = bytes.position() + count * PROGRESS_BYTES;
         List<Progress> progress = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            progress.add(new Progress(PartitionId.read(bytes), new FetchPosition(bytes.getInt(), bytes.getLong(), bytes.getInt()), bytes.getLong(),
-                    startOffsetsAt < bytes.limit() ? bytes.getLong(startOffsetsAt + i * Long.BYTES) : UNKNOWN_LOG_START));
+            progress.add(new Progress(
+                    PartitionId.read(bytes),
+                    new FetchPosition(bytes.getInt(), bytes.getLong(), bytes.getInt()),
+                    bytes.getLong(),
+                    startOffsetsAt < bytes.limit()
+                            ? bytes.getLong(startOffsetsAt + i * Long.BYTES)
+                            : UNKNOWN_LOG_START));
         }
         return new ReplicateAck(sequence, progress);
     }

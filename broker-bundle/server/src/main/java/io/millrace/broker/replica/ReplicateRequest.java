@@ -19,23 +19,31 @@ record ReplicateRequest(long sequence, List<Part> parts) {
      * @param result null if the sender does not lead the partition in that leader epoch
      * @param bytes the size of the records
      */
-    record Part(PartitionId partition, FetchPosition position, FetchResult result, int bytes) {
-    }
+    record Part(PartitionId partition, FetchPosition position, FetchResult result, int bytes) {}
 
-    private static final int PART_BYTES = PartitionId.BYTES + 2 * Integer.BYTES + Long.BYTES + 1 + 4 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int PART_BYTES =
+            PartitionId.BYTES + 2 * Integer.BYTES + Long.BYTES + 1 + 4 * Long.BYTES + 2 * Integer.BYTES;
     private static final int NONE = Integer.MIN_VALUE;
 
     ByteBuffer header() {
-        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + parts.size() * PART_BYTES).putLong(sequence).putInt(parts.size());
+        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + parts.size() * PART_BYTES)
+                .putLong(sequence)
+                .putInt(parts.size());
         for (Part part : parts) {
             part.partition.write(bytes);
-            bytes.putInt(part.position.leaderEpoch()).putLong(part.position.offset()).putInt(part.position.lastEpoch());
+            bytes.putInt(part.position.leaderEpoch())
+                    .putLong(part.position.offset())
+                    .putInt(part.position.lastEpoch());
             FetchResult result = part.result;
             bytes.put((byte) (result == null ? 0 : 1));
             if (result != null) {
                 EpochEnd diverging = result.diverging();
-                bytes.putLong(result.startOffset()).putLong(result.highWatermark()).putLong(result.awaited())
-                        .putInt(diverging == null ? NONE : diverging.epoch()).putLong(diverging == null ? 0 : diverging.offset()).putInt(part.bytes);
+                bytes.putLong(result.startOffset())
+                        .putLong(result.highWatermark())
+                        .putLong(result.awaited())
+                        .putInt(diverging == null ? NONE : diverging.epoch())
+                        .putLong(diverging == null ? 0 : diverging.offset())
+                        .putInt(part.bytes);
             }
         }
         return bytes.flip();
@@ -59,7 +67,8 @@ record ReplicateRequest(long sequence, List<Part> parts) {
             int epoch = bytes.getInt();
             long offset = bytes.getLong();
             EpochEnd diverging = epoch == NONE ? null : new EpochEnd(epoch, offset);
-            parts.add(new Part(partition, position, new FetchResult(start, highWatermark, awaited, diverging), bytes.getInt()));
+            parts.add(new Part(
+                    partition, position, new FetchResult(start, highWatermark, awaited, diverging), bytes.getInt()));
         }
         return new ReplicateRequest(sequence, parts);
     }

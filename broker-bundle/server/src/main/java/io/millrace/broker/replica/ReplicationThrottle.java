@@ -19,7 +19,8 @@ final class ReplicationThrottle {
 
     /** One side of replication, with the names of its settings. */
     private enum Side {
-        LEADER("leader"), FOLLOWER("follower");
+        LEADER("leader"),
+        FOLLOWER("follower");
 
         private final String rate;
         private final String replicas;
@@ -31,8 +32,7 @@ final class ReplicationThrottle {
     }
 
     /** @param node the node whose rate applies */
-    private record Limit(Side side, int node) {
-    }
+    private record Limit(Side side, int node) {}
 
     private final int self;
     private final Supplier<ClusterImage> image;
@@ -46,24 +46,35 @@ final class ReplicationThrottle {
 
     /** @return how many milliseconds the follower must wait for more of the partition; 0 if it is not throttled */
     synchronized long delayMs(PartitionId partition, int follower, long now) {
-        return Math.max(bucket(partition, Side.LEADER, self, self, follower, now).map(bucket -> bucket.debtMillis(now)).orElse(0L),
-                bucket(partition, Side.FOLLOWER, follower, follower, follower, now).map(bucket -> bucket.debtMillis(now)).orElse(0L));
+        return Math.max(
+                bucket(partition, Side.LEADER, self, self, follower, now)
+                        .map(bucket -> bucket.debtMillis(now))
+                        .orElse(0L),
+                bucket(partition, Side.FOLLOWER, follower, follower, follower, now)
+                        .map(bucket -> bucket.debtMillis(now))
+                        .orElse(0L));
     }
 
     synchronized void recordSent(PartitionId partition, int follower, int bytes, long now) {
         bucket(partition, Side.LEADER, self, self, follower, now).ifPresent(bucket -> bucket.take(bytes, now));
-        bucket(partition, Side.FOLLOWER, follower, follower, follower, now).ifPresent(bucket -> bucket.take(bytes, now));
+        bucket(partition, Side.FOLLOWER, follower, follower, follower, now)
+                .ifPresent(bucket -> bucket.take(bytes, now));
     }
 
     /** @param listed the replica that must be in the topic's throttled list */
-    private Optional<TokenBucket> bucket(PartitionId partition, Side side, int node, int listed, int follower, long now) {
+    private Optional<TokenBucket> bucket(
+            PartitionId partition, Side side, int node, int listed, int follower, long now) {
         ClusterImage current = image.get();
         TopicImage topic = current.topic(partition.topic()).orElse(null);
         String replicas = topic == null ? null : topic.config().get(side.replicas);
-        if (replicas == null || !isListed(replicas, partition.index() + ":" + listed) || current.partition(topic, partition.index()).isr().contains(follower)) {
+        if (replicas == null
+                || !isListed(replicas, partition.index() + ":" + listed)
+                || current.partition(topic, partition.index()).isr().contains(follower)) {
             return Optional.empty();
         }
-        String rate = current.resources().of(ConfigResource.Type.BROKER, Integer.toString(node)).get(side.rate);
+        String rate = current.resources()
+                .of(ConfigResource.Type.BROKER, Integer.toString(node))
+                .get(side.rate);
         if (rate == null) {
             rate = current.resources().of(ConfigResource.Type.BROKER, "").get(side.rate);
         }
@@ -74,7 +85,8 @@ final class ReplicationThrottle {
             return Optional.empty();
         }
         double perSecond = Math.max(1, Long.parseLong(rate));
-        TokenBucket bucket = buckets.computeIfAbsent(new Limit(side, node), _ -> new TokenBucket(perSecond, perSecond, now));
+        TokenBucket bucket =
+                buckets.computeIfAbsent(new Limit(side, node), _ -> new TokenBucket(perSecond, perSecond, now));
         bucket.configure(perSecond, perSecond, now);
         return Optional.of(bucket);
     }

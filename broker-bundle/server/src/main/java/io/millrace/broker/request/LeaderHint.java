@@ -17,7 +17,10 @@ public record LeaderHint(int leader, int epoch, Optional<Node> node) {
 
     public static LeaderHint of(ClusterMetadata metadata, TopicPartition partition, Endpoint endpoint) {
         return metadata.partition(partition)
-                .map(state -> new LeaderHint(state.leader(), state.leaderEpoch(), new NodeAddresses(endpoint, metadata.image().nodes()).node(state.leader())))
+                .map(state -> new LeaderHint(
+                        state.leader(),
+                        state.leaderEpoch(),
+                        new NodeAddresses(endpoint, metadata.image().nodes()).node(state.leader())))
                 .orElse(new LeaderHint(PartitionState.NO_LEADER, -1, Optional.empty()));
     }
 }

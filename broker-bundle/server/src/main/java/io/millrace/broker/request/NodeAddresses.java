@@ -15,20 +15,29 @@ public record NodeAddresses(Endpoint endpoint, ClusterNodes nodes) {
 
     /** Returns the nodes that serve clients. A single node always does. */
     public List<Node> live() {
-        return nodes.isEmpty() ? List.of(endpoint.node()) : nodes.live().stream().flatMap(id -> node(id).stream()).toList();
+        return nodes.isEmpty()
+                ? List.of(endpoint.node())
+                : nodes.live().stream().flatMap(id -> node(id).stream()).toList();
     }
 
     /** @return empty if the node does not exist or has no address for these clients */
     public Optional<Node> node(int id) {
         Node self = endpoint.node();
         if (id == self.id()) {
-            return Optional.of(nodes.node(id).map(local -> new Node(id, self.host(), self.port(), local.rack())).orElse(self));
+            return Optional.of(nodes.node(id)
+                    .map(local -> new Node(id, self.host(), self.port(), local.rack()))
+                    .orElse(self));
         }
         if (endpoint.others() != null) {
-            return nodes.node(id).flatMap(remote -> endpoint.others().node(id).map(address -> new Node(id, address.host(), address.port(), remote.rack())));
+            return nodes.node(id)
+                    .flatMap(remote -> endpoint.others()
+                            .node(id)
+                            .map(address -> new Node(id, address.host(), address.port(), remote.rack())));
         }
         // Only this node has a separate address for its in-process clients.
         String listener = endpoint.isInternal() ? Endpoint.PLAINTEXT : endpoint.listener();
-        return nodes.node(id).flatMap(node -> node.address(listener).map(remote -> new Node(id, remote.host(), remote.port(), node.rack())));
+        return nodes.node(id)
+                .flatMap(node ->
+                        node.address(listener).map(remote -> new Node(id, remote.host(), remote.port(), node.rack())));
     }
 }

@@ -20,8 +20,7 @@ final class KeyPairs {
     private static final Map<String, String> SIGNATURES =
             Map.of("EC", "SHA256withECDSA", "EdDSA", "EdDSA", "DSA", "SHA256withDSA");
 
-    private KeyPairs() {
-    }
+    private KeyPairs() {}
 
     /**
      * @param settings Kafka's SSL settings, with which the store was loaded
@@ -30,7 +29,9 @@ final class KeyPairs {
     static void check(KeyStore store, Map<String, Object> settings) throws GeneralSecurityException {
         for (String alias : Collections.list(store.aliases())) {
             if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)
-                    && !match(privateKey(store, alias, settings), store.getCertificate(alias).getPublicKey())) {
+                    && !match(
+                            privateKey(store, alias, settings),
+                            store.getCertificate(alias).getPublicKey())) {
                 throw new IllegalStateException("the TLS certificate does not belong to the private key;"
                         + " replace both together (ssl.certificate and ssl.key, or the key store)");
             }

@@ -28,6 +28,7 @@ public final class TlsChannel implements ByteChannel {
     private volatile SSLEngine engine;
     /** Encrypted and decrypted bytes that are not consumed yet, both ready for reading. Used by the reader only. */
     private ByteBuffer networkIn;
+
     private ByteBuffer applicationIn = EMPTY;
     /** Guarded by {@link #writeLock}. */
     private ByteBuffer networkOut = EMPTY;
@@ -97,7 +98,9 @@ public final class TlsChannel implements ByteChannel {
             if (target.remaining() >= engine.getSession().getApplicationBufferSize()) {
                 return decrypt(target);
             }
-            applicationIn = applicationIn.capacity() == 0 ? ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()) : applicationIn.clear();
+            applicationIn = applicationIn.capacity() == 0
+                    ? ByteBuffer.allocate(engine.getSession().getApplicationBufferSize())
+                    : applicationIn.clear();
             int read = decrypt(applicationIn);
             applicationIn.flip();
             if (read < 0) {
@@ -126,7 +129,8 @@ public final class TlsChannel implements ByteChannel {
                 case CLOSED -> {
                     return -1;
                 }
-                case BUFFER_OVERFLOW -> throw new SSLException("a TLS record does not fit into " + target.remaining() + " bytes");
+                case BUFFER_OVERFLOW ->
+                    throw new SSLException("a TLS record does not fit into " + target.remaining() + " bytes");
                 case BUFFER_UNDERFLOW -> {
                     if (!receive()) {
                         return -1;

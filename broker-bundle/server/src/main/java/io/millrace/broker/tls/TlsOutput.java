@@ -26,7 +26,8 @@ public record TlsOutput(TlsChannel channel, Runnable progress) implements Transf
         }
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(count, CHUNK_BYTES));
         if (file.read(chunk, position) <= 0) {
-            throw new IOException("the segment file ends at " + file.size() + ", before position " + position + " of a response being sent");
+            throw new IOException("the segment file ends at " + file.size() + ", before position " + position
+                    + " of a response being sent");
         }
         return write(chunk.flip());
     }

@@ -36,8 +36,7 @@ public final class TlsServer {
      * @param expires the earliest expiry among the certificates
      * @param hosts the subject alternative names of the certificates
      */
-    private record Loaded(DefaultSslEngineFactory factory, Instant expires, List<String> hosts) {
-    }
+    private record Loaded(DefaultSslEngineFactory factory, Instant expires, List<String> hosts) {}
 
     private final TlsFiles files;
     private final SslPrincipalMapper principalMapper;
@@ -46,6 +45,7 @@ public final class TlsServer {
     private volatile String rejection;
     /** Both guarded by {@code this}. */
     private String fingerprint;
+
     private long lastCheck;
 
     /**
@@ -57,8 +57,10 @@ public final class TlsServer {
         try {
             this.principalMapper = SslPrincipalMapper.fromRules(mappingRules.isBlank() ? "DEFAULT" : mappingRules);
         } catch (RuntimeException e) {
-            throw new IllegalStateException("ssl.principal.mapping.rules=" + mappingRules + ": " + e.getMessage()
-                    + "; use comma-separated rules such as RULE:^CN=([^,]+).*$/$1/ and DEFAULT", e);
+            throw new IllegalStateException(
+                    "ssl.principal.mapping.rules=" + mappingRules + ": " + e.getMessage()
+                            + "; use comma-separated rules such as RULE:^CN=([^,]+).*$/$1/ and DEFAULT",
+                    e);
         }
         this.fingerprint = files.fingerprint();
         this.lastCheck = System.nanoTime();
@@ -90,7 +92,10 @@ public final class TlsServer {
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new IllegalStateException("the keys for TLS cannot be used: " + root.getMessage() + "; check the files and passwords in the ssl.* settings", e);
+            throw new IllegalStateException(
+                    "the keys for TLS cannot be used: " + root.getMessage()
+                            + "; check the files and passwords in the ssl.* settings",
+                    e);
         }
     }
 
@@ -103,7 +108,9 @@ public final class TlsServer {
                     try {
                         loaded = replacement();
                         rejection = null;
-                        LOG.info("reloaded the keys for TLS; new connections use the certificate that expires at {}", loaded.expires);
+                        LOG.info(
+                                "reloaded the keys for TLS; new connections use the certificate that expires at {}",
+                                loaded.expires);
                     } catch (IllegalStateException e) {
                         rejection = e.getMessage();
                         LOG.error("{}; the previous certificate stays in use", e.getMessage());
@@ -118,7 +125,8 @@ public final class TlsServer {
     private Loaded replacement() {
         Loaded next = load(files);
         if (next.expires.isBefore(Instant.now()) && next.expires.isBefore(loaded.expires)) {
-            throw new IllegalStateException("the new TLS certificate expired at " + next.expires + "; replace it with a valid one");
+            throw new IllegalStateException(
+                    "the new TLS certificate expired at " + next.expires + "; replace it with a valid one");
         }
         return next;
     }
@@ -157,7 +165,9 @@ public final class TlsServer {
     /** Returns the peer's principal according to its certificate. */
     public KafkaPrincipal principal(SSLSession session) throws IOException {
         try {
-            return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, principalMapper.getName(session.getPeerPrincipal().getName()));
+            return new KafkaPrincipal(
+                    KafkaPrincipal.USER_TYPE,
+                    principalMapper.getName(session.getPeerPrincipal().getName()));
         } catch (SSLPeerUnverifiedException _) {
             return KafkaPrincipal.ANONYMOUS;
         }

@@ -34,6 +34,7 @@ final class TransactionRpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRpcClient.class);
     /** The AddPartitionsToTxn versions that brokers use among themselves. */
     private static final short ADD_VERSION = 5;
+
     private static final short VERIFY_VERSION = 4;
 
     private final Partitions partitions;
@@ -49,18 +50,34 @@ final class TransactionRpcClient {
      *
      * @param coordinatorPartition the partition of the transaction's coordinator
      */
-    Map<TopicPartition, Errors> addOrVerify(TopicPartition coordinatorPartition, String id, Producer producer, Collection<TopicPartition> topicPartitions, boolean adds) {
+    Map<TopicPartition, Errors> addOrVerify(
+            TopicPartition coordinatorPartition,
+            String id,
+            Producer producer,
+            Collection<TopicPartition> topicPartitions,
+            boolean adds) {
         AddPartitionsToTxnTopicCollection topics = new AddPartitionsToTxnTopicCollection();
-        byTopic(topicPartitions).forEach((topic, indexes) -> topics.add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(indexes)));
+        byTopic(topicPartitions)
+                .forEach((topic, indexes) ->
+                        topics.add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(indexes)));
         AddPartitionsToTxnTransactionCollection transactions = new AddPartitionsToTxnTransactionCollection();
-        transactions.add(new AddPartitionsToTxnTransaction().setTransactionalId(id).setProducerId(producer.id()).setProducerEpoch(producer.epoch())
-                .setVerifyOnly(!adds).setTopics(topics));
+        transactions.add(new AddPartitionsToTxnTransaction()
+                .setTransactionalId(id)
+                .setProducerId(producer.id())
+                .setProducerEpoch(producer.epoch())
+                .setVerifyOnly(!adds)
+                .setTopics(topics));
         int node = partitions.leaderNode(coordinatorPartition).orElse(PartitionState.NO_LEADER);
         try {
-            AddPartitionsToTxnResponse response = (AddPartitionsToTxnResponse) brokers.send(node, new AddPartitionsToTxnRequest(
-                    new AddPartitionsToTxnRequestData().setTransactions(transactions), adds ? ADD_VERSION : VERIFY_VERSION));
+            AddPartitionsToTxnResponse response = (AddPartitionsToTxnResponse) brokers.send(
+                    node,
+                    new AddPartitionsToTxnRequest(
+                            new AddPartitionsToTxnRequestData().setTransactions(transactions),
+                            adds ? ADD_VERSION : VERIFY_VERSION));
             Errors all = Errors.forCode(response.data().errorCode());
-            return all == Errors.NONE ? response.errors().getOrDefault(id, Map.of()) : errorForAll(topicPartitions, all);
+            return all == Errors.NONE
+                    ? response.errors().getOrDefault(id, Map.of())
+                    : errorForAll(topicPartitions, all);
         } catch (IOException e) {
             LOG.debug("transaction {}: node {} does not respond: {}", id, node, e.toString());
             return errorForAll(topicPartitions, Errors.COORDINATOR_NOT_AVAILABLE);
@@ -72,16 +89,32 @@ final class TransactionRpcClient {
      *
      * @return the error of each partition; NONE on success
      */
-    Map<TopicPartition, Errors> writeMarkers(int node, Collection<TopicPartition> topicPartitions, long producerId, short producerEpoch, boolean commit, int coordinatorEpoch,
+    Map<TopicPartition, Errors> writeMarkers(
+            int node,
+            Collection<TopicPartition> topicPartitions,
+            long producerId,
+            short producerEpoch,
+            boolean commit,
+            int coordinatorEpoch,
             int transactionVersion) {
-        WritableTxnMarker marker = new WritableTxnMarker().setProducerId(producerId).setProducerEpoch(producerEpoch).setTransactionResult(commit)
-                .setCoordinatorEpoch(coordinatorEpoch).setTransactionVersion((byte) transactionVersion)
-                .setTopics(byTopic(topicPartitions).entrySet().stream().map(topic -> new WritableTxnMarkerTopic().setName(topic.getKey())
-                        .setPartitionIndexes(topic.getValue())).toList());
+        WritableTxnMarker marker = new WritableTxnMarker()
+                .setProducerId(producerId)
+                .setProducerEpoch(producerEpoch)
+                .setTransactionResult(commit)
+                .setCoordinatorEpoch(coordinatorEpoch)
+                .setTransactionVersion((byte) transactionVersion)
+                .setTopics(byTopic(topicPartitions).entrySet().stream()
+                        .map(topic -> new WritableTxnMarkerTopic()
+                                .setName(topic.getKey())
+                                .setPartitionIndexes(topic.getValue()))
+                        .toList());
         try {
-            WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) brokers.send(node,
-                    new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData().setMarkers(List.of(marker))).build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()));
-            return response.errorsByProducerId().getOrDefault(producerId, errorForAll(topicPartitions, Errors.UNKNOWN_SERVER_ERROR));
+            WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) brokers.send(
+                    node,
+                    new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)))
+                            .build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()));
+            return response.errorsByProducerId()
+                    .getOrDefault(producerId, errorForAll(topicPartitions, Errors.UNKNOWN_SERVER_ERROR));
         } catch (IOException e) {
             LOG.debug("node {} does not respond to WriteTxnMarkers: {}", node, e.toString());
             return errorForAll(topicPartitions, Errors.NETWORK_EXCEPTION);
@@ -90,7 +123,8 @@ final class TransactionRpcClient {
 
     private static Map<String, List<Integer>> byTopic(Collection<TopicPartition> partitions) {
         Map<String, List<Integer>> topics = new HashMap<>();
-        partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), _ -> new ArrayList<>()).add(partition.partition()));
+        partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
+                .add(partition.partition()));
         return topics;
     }
 

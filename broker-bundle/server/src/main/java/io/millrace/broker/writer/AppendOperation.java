@@ -2,8 +2,8 @@ package io.millrace.broker.writer;
 
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Batch;
-import io.millrace.broker.network.LocalConnection.PendingResponse;
 import io.millrace.broker.network.LocalConnection;
+import io.millrace.broker.network.LocalConnection.PendingResponse;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,7 +22,8 @@ import org.apache.kafka.common.requests.ProduceResponse;
  */
 final class AppendOperation implements WriterOperation<List<Appended>> {
 
-    private static final Set<Errors> RETRIABLE = EnumSet.of(Errors.KAFKA_STORAGE_ERROR, Errors.NOT_ENOUGH_REPLICAS, Errors.CONCURRENT_TRANSACTIONS);
+    private static final Set<Errors> RETRIABLE =
+            EnumSet.of(Errors.KAFKA_STORAGE_ERROR, Errors.NOT_ENOUGH_REPLICAS, Errors.CONCURRENT_TRANSACTIONS);
     private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final WriterRequests requests;
@@ -77,7 +78,8 @@ final class AppendOperation implements WriterOperation<List<Appended>> {
     }
 
     private void readResponse() throws InterruptedException {
-        List<Appended> results = requests.appended(inFlight.stream().map(part -> part.batch).toList(), (ProduceResponse) pending.await());
+        List<Appended> results = requests.appended(
+                inFlight.stream().map(part -> part.batch).toList(), (ProduceResponse) pending.await());
         for (int i = 0; i < results.size(); i++) {
             inFlight.get(i).appended = results.get(i);
         }

@@ -40,6 +40,7 @@ final class BatchSender {
     private final WriterRequests requests;
     /** By partition; the head of each queue is in flight. Guarded by {@code this}. */
     private final Map<TopicPartition, Queue<PendingBatch>> queues = new HashMap<>();
+
     private volatile boolean closed;
 
     BatchSender(RequestRouter nodes, WriterRequests requests) {
@@ -64,8 +65,11 @@ final class BatchSender {
     /** Sends one request per node, each on its own thread, which is never interrupted. */
     private void send(Collection<PendingBatch> deliveries) {
         Map<Integer, List<PendingBatch>> byLeader = new HashMap<>();
-        deliveries.forEach(delivery -> byLeader.computeIfAbsent(nodes.leader(delivery.partition()), _ -> new ArrayList<>()).add(delivery));
-        byLeader.forEach((leader, batches) -> Thread.ofVirtual().name("writer of " + requests.transactionalId() + " to node " + leader)
+        deliveries.forEach(
+                delivery -> byLeader.computeIfAbsent(nodes.leader(delivery.partition()), _ -> new ArrayList<>())
+                        .add(delivery));
+        byLeader.forEach((leader, batches) -> Thread.ofVirtual()
+                .name("writer of " + requests.transactionalId() + " to node " + leader)
                 .start(() -> deliver(leader, batches)));
     }
 
@@ -107,7 +111,9 @@ final class BatchSender {
     /** Whether a retry may succeed, possibly with another leader. */
     private boolean isRetriable(PendingBatch delivery, Appended result) {
         Errors error = Errors.forCode(result.error());
-        return error == Errors.UNKNOWN_TOPIC_OR_PARTITION ? nodes.exists(delivery.partition()) : error.exception() instanceof RetriableException;
+        return error == Errors.UNKNOWN_TOPIC_OR_PARTITION
+                ? nodes.exists(delivery.partition())
+                : error.exception() instanceof RetriableException;
     }
 
     private List<Appended> authorizeAndProduce(int leader, List<PendingBatch> batches) {
@@ -115,24 +121,42 @@ final class BatchSender {
         for (PendingBatch delivery : batches) {
             String topic = delivery.partition().topic();
             try {
-                nodes.authorize(leader, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requests.transactionalId(), ApiKeys.PRODUCE);
+                nodes.authorize(
+                        leader,
+                        AclOperation.WRITE,
+                        ResourceType.TRANSACTIONAL_ID,
+                        requests.transactionalId(),
+                        ApiKeys.PRODUCE);
                 nodes.authorize(leader, AclOperation.WRITE, ResourceType.TOPIC, topic, ApiKeys.PRODUCE);
             } catch (ApiException e) {
                 denied.put(topic, failed(Errors.forException(e), e.getMessage()));
             }
         }
-        List<PendingBatch> allowed = batches.stream().filter(delivery -> !denied.containsKey(delivery.partition().topic())).toList();
+        List<PendingBatch> allowed = batches.stream()
+                .filter(delivery -> !denied.containsKey(delivery.partition().topic()))
+                .toList();
         Iterator<Appended> results = (allowed.isEmpty() ? List.<Appended>of() : produce(leader, allowed)).iterator();
-        return batches.stream().map(delivery -> denied.containsKey(delivery.partition().topic()) ? denied.get(delivery.partition().topic()) : results.next()).toList();
+        return batches.stream()
+                .map(delivery -> denied.containsKey(delivery.partition().topic())
+                        ? denied.get(delivery.partition().topic())
+                        : results.next())
+                .toList();
     }
 
     private List<Appended> produce(int leader, List<PendingBatch> batches) {
-        ProduceRequest request = requests.append(batches.stream().map(PendingBatch::batch).toList());
+        ProduceRequest request =
+                requests.append(batches.stream().map(PendingBatch::batch).toList());
         try {
-            return requests.appended(batches.stream().map(PendingBatch::batch).toList(), (ProduceResponse) nodes.send(leader, request));
+            return requests.appended(
+                    batches.stream().map(PendingBatch::batch).toList(), (ProduceResponse) nodes.send(leader, request));
         } catch (IOException e) {
             LOG.debug("{}: node {} does not respond: {}", requests.transactionalId(), leader, e.toString());
-            return failAll(batches, nodes.exists(batches.getFirst().partition()) ? Errors.NETWORK_EXCEPTION : Errors.UNKNOWN_TOPIC_OR_PARTITION, e.getMessage());
+            return failAll(
+                    batches,
+                    nodes.exists(batches.getFirst().partition())
+                            ? Errors.NETWORK_EXCEPTION
+                            : Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    e.getMessage());
         } catch (InterruptedException | RuntimeException e) {
             LOG.error("{}: cannot send batches to node {}", requests.transactionalId(), leader, e);
             return failAll(batches, Errors.UNKNOWN_SERVER_ERROR, e.toString());

@@ -37,10 +37,15 @@ final class LocalWriter implements LogWriter {
     private final Set<WriterOperation<?>> pending = ConcurrentHashMap.newKeySet();
     /** Limits the bytes in flight. */
     private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_BYTES);
+
     private volatile boolean closed;
 
     /** @param onClose called when the writer is closed */
-    LocalWriter(String transactionalId, LocalConnection connection, Function<String, Optional<Topic>> topics, Consumer<LogWriter> onClose) {
+    LocalWriter(
+            String transactionalId,
+            LocalConnection connection,
+            Function<String, Optional<Topic>> topics,
+            Consumer<LogWriter> onClose) {
         this.requests = new WriterRequests(transactionalId);
         this.connection = connection;
         this.topics = topics;
@@ -71,8 +76,10 @@ final class LocalWriter implements LogWriter {
             bytes = Math.min(MAX_IN_FLIGHT_BYTES, bytes + batch.records().remaining());
         }
         if (!capacity.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-            return CompletableFuture.failedFuture(new RefusedWriteException(Errors.REQUEST_TIMED_OUT.code(), "batches of " + MAX_IN_FLIGHT_BYTES
-                    + " bytes were not acknowledged within " + timeout.toMillis() + " ms"));
+            return CompletableFuture.failedFuture(new RefusedWriteException(
+                    Errors.REQUEST_TIMED_OUT.code(),
+                    "batches of " + MAX_IN_FLIGHT_BYTES + " bytes were not acknowledged within " + timeout.toMillis()
+                            + " ms"));
         }
         int acquired = bytes;
         return submit(new AppendOperation(requests, batches, timeout.toNanos(), () -> capacity.release(acquired)));
@@ -132,11 +139,16 @@ final class LocalWriter implements LogWriter {
     private void fail(WriterOperation<?> operation, RuntimeException cause) {
         LOG.error("request of an in-process writer failed", cause);
         pending.remove(operation);
-        operation.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), cause.toString()));
+        operation
+                .result()
+                .completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), cause.toString()));
     }
 
     private void rejectClosed(WriterOperation<?> operation) {
-        operation.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), "the writer is closed"));
+        operation
+                .result()
+                .completeExceptionally(
+                        new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), "the writer is closed"));
     }
 
     @Override

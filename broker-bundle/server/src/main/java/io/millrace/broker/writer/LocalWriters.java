@@ -1,7 +1,7 @@
 package io.millrace.broker.writer;
 
-import io.millrace.api.log.LogWriter.Topic;
 import io.millrace.api.log.LogWriter;
+import io.millrace.api.log.LogWriter.Topic;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.handler.Handlers;
@@ -37,8 +37,15 @@ public final class LocalWriters implements AutoCloseable {
      * @param groups maps a group to the partition whose leader coordinates it
      * @param transactions the same for a transactional ID
      */
-    public LocalWriters(ClusterMetadata metadata, Endpoint endpoint, Handlers handlers, Quotas quotas, Callers callers, Brokers brokers,
-            Function<String, TopicPartition> groups, Function<String, TopicPartition> transactions) {
+    public LocalWriters(
+            ClusterMetadata metadata,
+            Endpoint endpoint,
+            Handlers handlers,
+            Quotas quotas,
+            Callers callers,
+            Brokers brokers,
+            Function<String, TopicPartition> groups,
+            Function<String, TopicPartition> transactions) {
         this.brokers = brokers;
         this.coordinatorPartitions = new RoutingWriter.CoordinatorPartitions() {
             @Override
@@ -70,7 +77,13 @@ public final class LocalWriters implements AutoCloseable {
         LogWriter writer;
         // The caller's context class loader may be a plugin's, but the writer's threads run broker code.
         try (var _ = PluginScope.of(LocalWriters.class.getClassLoader())) {
-            writer = isCluster ? new RoutingWriter(transactionalId, new RequestRouter(metadata, brokers, connection, caller), coordinatorPartitions, this::topic, open::remove)
+            writer = isCluster
+                    ? new RoutingWriter(
+                            transactionalId,
+                            new RequestRouter(metadata, brokers, connection, caller),
+                            coordinatorPartitions,
+                            this::topic,
+                            open::remove)
                     : new LocalWriter(transactionalId, connection, this::topic, open::remove);
         }
         open.add(writer);
@@ -81,9 +94,16 @@ public final class LocalWriters implements AutoCloseable {
     }
 
     private Optional<Topic> topic(String name) {
-        return metadata.image().topic(name).map(image -> new Topic(image.partitions(), Integer.parseInt(metadata.log(new TopicPartition(name, 0))
-                .map(log -> log.config().get("max.message.bytes"))
-                .orElseGet(() -> image.config().getOrDefault("max.message.bytes", metadata.settings().value("message.max.bytes"))))));
+        return metadata.image()
+                .topic(name)
+                .map(image -> new Topic(
+                        image.partitions(),
+                        Integer.parseInt(metadata.log(new TopicPartition(name, 0))
+                                .map(log -> log.config().get("max.message.bytes"))
+                                .orElseGet(() -> image.config()
+                                        .getOrDefault(
+                                                "max.message.bytes",
+                                                metadata.settings().value("message.max.bytes"))))));
     }
 
     @Override

@@ -47,6 +47,9 @@ final class PendingBatch {
 
     void complete(Appended appended) {
         // An earlier attempt stored it but lost the response, and the leader no longer knows the offset.
-        result.complete(appended.error() == Errors.DUPLICATE_SEQUENCE_NUMBER.code() ? new Appended(Errors.NONE.code(), null, -1, RecordBatch.NO_TIMESTAMP) : appended);
+        result.complete(
+                appended.error() == Errors.DUPLICATE_SEQUENCE_NUMBER.code()
+                        ? new Appended(Errors.NONE.code(), null, -1, RecordBatch.NO_TIMESTAMP)
+                        : appended);
     }
 }

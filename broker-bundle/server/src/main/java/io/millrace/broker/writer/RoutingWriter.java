@@ -44,10 +44,16 @@ final class RoutingWriter implements LogWriter {
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
     /** Limits the bytes in flight. */
     private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_BYTES);
+
     private volatile boolean closed;
 
     /** @param onClose called when the writer is closed */
-    RoutingWriter(String transactionalId, RequestRouter nodes, CoordinatorPartitions coordinatorPartitions, Function<String, Optional<Topic>> topics, Consumer<LogWriter> onClose) {
+    RoutingWriter(
+            String transactionalId,
+            RequestRouter nodes,
+            CoordinatorPartitions coordinatorPartitions,
+            Function<String, Optional<Topic>> topics,
+            Consumer<LogWriter> onClose) {
         this.requests = new WriterRequests(transactionalId);
         this.nodes = nodes;
         this.coordinatorPartitions = coordinatorPartitions;
@@ -73,9 +79,16 @@ final class RoutingWriter implements LogWriter {
 
     @Override
     public CompletableFuture<Void> commit(Producer producer, Committer committer, List<Position> positions) {
-        List<Permission> permissions = new ArrayList<>(List.of(transactionPermission(), new Permission(AclOperation.READ, ResourceType.GROUP, committer.group())));
-        positions.stream().map(Position::topic).distinct().forEach(topic -> permissions.add(new Permission(AclOperation.READ, ResourceType.TOPIC, topic)));
-        return send(() -> nodes.leader(coordinatorPartitions.ofGroup(committer.group())), requests.commit(producer, committer, positions), permissions);
+        List<Permission> permissions = new ArrayList<>(List.of(
+                transactionPermission(), new Permission(AclOperation.READ, ResourceType.GROUP, committer.group())));
+        positions.stream()
+                .map(Position::topic)
+                .distinct()
+                .forEach(topic -> permissions.add(new Permission(AclOperation.READ, ResourceType.TOPIC, topic)));
+        return send(
+                () -> nodes.leader(coordinatorPartitions.ofGroup(committer.group())),
+                requests.commit(producer, committer, positions),
+                permissions);
     }
 
     @Override
@@ -94,11 +107,17 @@ final class RoutingWriter implements LogWriter {
         return new Permission(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requests.transactionalId());
     }
 
-    private <T> CompletableFuture<T> send(Supplier<Integer> target, SingleRequest<T> call, List<Permission> permissions) {
+    private <T> CompletableFuture<T> send(
+            Supplier<Integer> target, SingleRequest<T> call, List<Permission> permissions) {
         Thread.ofVirtual().name("writer of " + requests.transactionalId()).start(() -> {
             try {
                 int node = target.get();
-                permissions.forEach(permission -> nodes.authorize(node, permission.operation(), permission.type(), permission.resource(), call.request().apiKey()));
+                permissions.forEach(permission -> nodes.authorize(
+                        node,
+                        permission.operation(),
+                        permission.type(),
+                        permission.resource(),
+                        call.request().apiKey()));
                 call.complete(nodes.send(node, call.request()));
             } catch (IOException e) {
                 fail(call.result(), Errors.NETWORK_EXCEPTION, e.getMessage());
@@ -126,17 +145,25 @@ final class RoutingWriter implements LogWriter {
 
     @Override
     public CompletableFuture<List<Appended>> append(List<Batch> batches, Duration timeout) throws InterruptedException {
-        int bytes = (int) Math.min(MAX_IN_FLIGHT_BYTES, batches.stream().mapToLong(batch -> batch.records().remaining()).sum());
+        int bytes = (int) Math.min(
+                MAX_IN_FLIGHT_BYTES,
+                batches.stream().mapToLong(batch -> batch.records().remaining()).sum());
         if (!capacity.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-            return CompletableFuture.failedFuture(new RefusedWriteException(Errors.REQUEST_TIMED_OUT.code(), "batches of " + MAX_IN_FLIGHT_BYTES
-                    + " bytes were not acknowledged within " + timeout.toMillis() + " ms"));
+            return CompletableFuture.failedFuture(new RefusedWriteException(
+                    Errors.REQUEST_TIMED_OUT.code(),
+                    "batches of " + MAX_IN_FLIGHT_BYTES + " bytes were not acknowledged within " + timeout.toMillis()
+                            + " ms"));
         }
         long deadline = System.nanoTime() + timeout.toNanos();
-        List<PendingBatch> sent = batches.stream().map(batch -> new PendingBatch(batch, deadline)).toList();
-        CompletableFuture<List<Appended>> all = CompletableFuture.allOf(sent.stream().map(PendingBatch::result).toArray(CompletableFuture[]::new))
+        List<PendingBatch> sent =
+                batches.stream().map(batch -> new PendingBatch(batch, deadline)).toList();
+        CompletableFuture<List<Appended>> all = CompletableFuture.allOf(
+                        sent.stream().map(PendingBatch::result).toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     capacity.release(bytes);
-                    return sent.stream().map(delivery -> delivery.result().join()).toList();
+                    return sent.stream()
+                            .map(delivery -> delivery.result().join())
+                            .toList();
                 });
         sender.add(sent);
         return failOnClose(all);

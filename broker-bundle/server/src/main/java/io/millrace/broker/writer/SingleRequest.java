@@ -1,7 +1,7 @@
 package io.millrace.broker.writer;
 
-import io.millrace.broker.network.LocalConnection.PendingResponse;
 import io.millrace.broker.network.LocalConnection;
+import io.millrace.broker.network.LocalConnection.PendingResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;

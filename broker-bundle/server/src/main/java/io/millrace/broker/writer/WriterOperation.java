@@ -15,12 +15,10 @@ interface WriterOperation<T> {
         }
 
         @Override
-        public void serve(LocalConnection connection, BooleanSupplier closed) {
-        }
+        public void serve(LocalConnection connection, BooleanSupplier closed) {}
 
         @Override
-        public void awaitResponse() {
-        }
+        public void awaitResponse() {}
     };
 
     CompletableFuture<T> result();

@@ -13,7 +13,9 @@ class ClockSkewTest {
         assertThat(ClockSkew.check(LOCAL, LOCAL - 59_000, "b:9092")).isEmpty();
         assertThat(ClockSkew.check(LOCAL, LOCAL + 59_000, "b:9092")).isEmpty();
         assertThat(ClockSkew.check(LOCAL, LOCAL - 7_200_000, "b:9092"))
-                .hasValue("the clock of this machine is 7200 s ahead of that of b:9092; synchronize both with a time server (NTP)");
-        assertThat(ClockSkew.check(LOCAL, LOCAL + 61_000, "b:9092")).hasValueSatisfying(message -> assertThat(message).contains("61 s behind"));
+                .hasValue("the clock of this machine is 7200 s ahead of that of b:9092; synchronize both with a time"
+                        + " server (NTP)");
+        assertThat(ClockSkew.check(LOCAL, LOCAL + 61_000, "b:9092"))
+                .hasValueSatisfying(message -> assertThat(message).contains("61 s behind"));
     }
 }

@@ -9,11 +9,15 @@ class LeaseTest {
 
     private long now;
     private int changes;
-    private Runnable duringHeartbeat = () -> { };
-    private final Lease lease = new Lease(() -> {
-        duringHeartbeat.run();
-        return false;
-    }, LeaseTimes.DEFAULT, () -> changes++, () -> now);
+    private Runnable duringHeartbeat = () -> {};
+    private final Lease lease = new Lease(
+            () -> {
+                duringHeartbeat.run();
+                return false;
+            },
+            LeaseTimes.DEFAULT,
+            () -> changes++,
+            () -> now);
 
     @Test
     void listenersAreNotifiedIfTheLeaseExpiresAndIsRenewedWithinOneHeartbeat() throws InterruptedException {
@@ -29,7 +33,7 @@ class LeaseTest {
         assertThat(lease.isValid()).isTrue();
         assertThat(changes).isEqualTo(2);
 
-        duringHeartbeat = () -> { };
+        duringHeartbeat = () -> {};
         lease.renew();
         assertThat(changes).as("no notification while the lease stays valid").isEqualTo(2);
     }

@@ -13,10 +13,12 @@ class LineageTest {
 
     @Test
     void ofTwoLineagesOfAClusterExactlyOneYields() {
-        List<Lineage> weakestFirst = List.of(ORIGINAL, RIVAL, RIVAL.recovered(1, 3_000), FIRST, FIRST.recovered(2, 2_000));
+        List<Lineage> weakestFirst =
+                List.of(ORIGINAL, RIVAL, RIVAL.recovered(1, 3_000), FIRST, FIRST.recovered(2, 2_000));
         for (Lineage one : weakestFirst) {
             for (Lineage other : weakestFirst) {
-                assertThat(one.yieldsTo(Lineage.parse(other.name()))).as("%s to %s", one, other)
+                assertThat(one.yieldsTo(Lineage.parse(other.name())))
+                        .as("%s to %s", one, other)
                         .isEqualTo(weakestFirst.indexOf(one) < weakestFirst.indexOf(other));
             }
         }
@@ -24,7 +26,8 @@ class LineageTest {
 
     @Test
     void aLineageNeverYieldsToAnotherCluster() {
-        assertThat(ORIGINAL.yieldsTo(new Lineage("another", FIRST.recoveries()))).isFalse();
+        assertThat(ORIGINAL.yieldsTo(new Lineage("another", FIRST.recoveries())))
+                .isFalse();
     }
 
     @Test

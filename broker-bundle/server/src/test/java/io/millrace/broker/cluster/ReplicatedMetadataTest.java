@@ -28,11 +28,12 @@ class ReplicatedMetadataTest {
     private static final Uuid RETAINED = new Uuid(1, 3);
     private static final Uuid LATER = new Uuid(1, 4);
 
-    private final ReplicatedMetadata images = new ReplicatedMetadata((_, _, _) -> { }, (_, _, _) -> { });
+    private final ReplicatedMetadata images = new ReplicatedMetadata((_, _, _) -> {}, (_, _, _) -> {});
     private long index;
 
     private void apply(MetadataRecord... records) {
-        assertThat(images.apply(++index, MetadataCodec.encode(images.current().version(), List.of(records)))).isTrue();
+        assertThat(images.apply(++index, MetadataCodec.encode(images.current().version(), List.of(records))))
+                .isTrue();
     }
 
     private static MetadataRecord created(Uuid id) {
@@ -44,13 +45,15 @@ class ReplicatedMetadataTest {
         apply(created(SEEN), created(MISSED), created(RETAINED), created(LATER));
         apply(new MetadataRecord.TopicDeleted(SEEN));
         // The other nodes have compacted the entries that this node needs, so it installs a snapshot.
-        ReplicatedMetadata others = new ReplicatedMetadata((_, _, _) -> { }, (_, _, _) -> { });
+        ReplicatedMetadata others = new ReplicatedMetadata((_, _, _) -> {}, (_, _, _) -> {});
         index = 10;
         others.apply(index, MetadataCodec.encode(0, List.of(created(RETAINED), created(LATER))));
         images.restore(index, others.snapshot());
         Replayed replayed = images.endReplay();
         apply(new MetadataRecord.TopicDeleted(LATER));
-        assertThat(replayed.deleted()).as("later deletions are published as changes").isEqualTo(Set.of(SEEN, MISSED));
+        assertThat(replayed.deleted())
+                .as("later deletions are published as changes")
+                .isEqualTo(Set.of(SEEN, MISSED));
     }
 
     @Test
@@ -76,17 +79,23 @@ class ReplicatedMetadataTest {
     void aChangeThatFailsToApplyIsRetriedWithoutBlockingLaterOnes() throws Exception {
         BlockingQueue<Set<String>> published = new LinkedBlockingQueue<>();
         AtomicBoolean isFull = new AtomicBoolean(true);
-        ReplicatedMetadata metadata = new ReplicatedMetadata((before, after, records) -> {
-            if (after.topic(SEEN).isPresent() && before.topic(SEEN).isEmpty() && isFull.get()) {
-                throw new KafkaStorageException("the disk is full");
-            }
-            published.add(after.topics().stream().filter(topic -> before.topic(topic.id()).isEmpty()).map(TopicImage::name).collect(Collectors.toSet()));
-        }, (_, _, _) -> { });
+        ReplicatedMetadata metadata = new ReplicatedMetadata(
+                (before, after, records) -> {
+                    if (after.topic(SEEN).isPresent() && before.topic(SEEN).isEmpty() && isFull.get()) {
+                        throw new KafkaStorageException("the disk is full");
+                    }
+                    published.add(after.topics().stream()
+                            .filter(topic -> before.topic(topic.id()).isEmpty())
+                            .map(TopicImage::name)
+                            .collect(Collectors.toSet()));
+                },
+                (_, _, _) -> {});
         metadata.startPublishing(metadata.endReplay().current());
         metadata.apply(1, MetadataCodec.encode(0, List.of(created(SEEN))));
         metadata.apply(2, MetadataCodec.encode(1, List.of(created(RETAINED))));
         assertThat(published.poll(20, TimeUnit.SECONDS)).containsExactly("topic-" + RETAINED);
         isFull.set(false);
-        assertThat(published.poll(20, TimeUnit.SECONDS)).containsExactlyInAnyOrder("topic-" + SEEN, "topic-" + RETAINED);
+        assertThat(published.poll(20, TimeUnit.SECONDS))
+                .containsExactlyInAnyOrder("topic-" + SEEN, "topic-" + RETAINED);
     }
 }

@@ -35,7 +35,9 @@ class StartHistoryTest {
         StartHistory third = new StartHistory(data);
         assertThat(third.started(THIRD, List.of(logs))).containsExactlyInAnyOrder(FIRST, SECOND, THIRD);
         third.registered(THIRD);
-        assertThat(new StartHistory(data).started(new Uuid(1, 4), List.of(logs))).contains(THIRD).hasSize(2);
+        assertThat(new StartHistory(data).started(new Uuid(1, 4), List.of(logs)))
+                .contains(THIRD)
+                .hasSize(2);
     }
 
     @Test

@@ -11,8 +11,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class UnreportedLossTest {
 
     @ParameterizedTest
-    @CsvSource({"DAMAGED, CLEAN, DAMAGED", "DAMAGED, UNCLEAN, DAMAGED", "UNCLEAN, CLEAN, UNCLEAN", "UNCLEAN, DAMAGED, DAMAGED", "CLEAN, CLEAN, CLEAN"})
-    void theWorstOfAllStartsCountsUntilTheNodeHasRegistered(LogCondition first, LogCondition second, LogCondition worst, @TempDir Path data) {
+    @CsvSource({
+        "DAMAGED, CLEAN, DAMAGED",
+        "DAMAGED, UNCLEAN, DAMAGED",
+        "UNCLEAN, CLEAN, UNCLEAN",
+        "UNCLEAN, DAMAGED, DAMAGED",
+        "CLEAN, CLEAN, CLEAN"
+    })
+    void theWorstOfAllStartsCountsUntilTheNodeHasRegistered(
+            LogCondition first, LogCondition second, LogCondition worst, @TempDir Path data) {
         new UnreportedLoss(data).record(first);
         UnreportedLoss restarted = new UnreportedLoss(data);
         assertThat(restarted.record(second)).isEqualTo(worst);

@@ -33,7 +33,8 @@ class VotersTest {
     })
     void theQuorumFollowsTheRegisteredNodes(
             String voters, String learners, String registered, String live, String change) {
-        List<Member> members = Stream.concat(members(voters, true), members(learners, false)).toList();
+        List<Member> members =
+                Stream.concat(members(voters, true), members(learners, false)).toList();
         assertThat(Voters.next(members, node -> registered.contains("" + node), node -> live.contains("" + node))
                         .map(next -> next.action() + " " + next.member().node())
                         .orElse(""))

@@ -28,7 +28,8 @@ class ControllerTest {
     private static List<MetadataRecord> records() {
         List<MetadataRecord> records = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            records.add(new MetadataRecord.NodeRegistered(id, id, process(id), List.of(), null, List.of(disk(id)), Map.of()));
+            records.add(new MetadataRecord.NodeRegistered(
+                    id, id, process(id), List.of(), null, List.of(disk(id)), Map.of()));
             records.add(new MetadataRecord.NodeFenced(id, false));
         }
         records.add(new MetadataRecord.TopicCreated(TOPIC, "orders", 1, 0, Map.of("min.insync.replicas", "2")));
@@ -63,8 +64,10 @@ class ControllerTest {
         return commit(controller.heartbeat(new Heartbeat(node, epoch(node), index), now));
     }
 
-    private static Registration restarted(int node, int process, int disk, long previousEpoch, LogCondition logCondition) {
-        return new Registration(node, process(process), List.of(), null, List.of(disk(disk)), Map.of(), previousEpoch, logCondition);
+    private static Registration restarted(
+            int node, int process, int disk, long previousEpoch, LogCondition logCondition) {
+        return new Registration(
+                node, process(process), List.of(), null, List.of(disk(disk)), Map.of(), previousEpoch, logCondition);
     }
 
     private IsrChangeRequest isrRequest(int partitionEpoch, Integer... isr) {
@@ -72,7 +75,8 @@ class ControllerTest {
         for (int node : isr) {
             members.put(node, epoch(node));
         }
-        return new IsrChangeRequest(TOPIC, 0, state().leader(), epoch(state().leader()), state().leaderEpoch(), partitionEpoch, members);
+        return new IsrChangeRequest(
+                TOPIC, 0, state().leader(), epoch(state().leader()), state().leaderEpoch(), partitionEpoch, members);
     }
 
     @Test
@@ -92,7 +96,9 @@ class ControllerTest {
     void fencingIsRetriedIfAnotherChangeCommitsFirst() {
         heartbeat(2, 60);
         heartbeat(3, 60);
-        assertThat(controller.fenceExpired(100).records()).as("records that are never committed").isNotEmpty();
+        assertThat(controller.fenceExpired(100).records())
+                .as("records that are never committed")
+                .isNotEmpty();
         commit(controller.alterIsr(isrRequest(0, 1, 2)));
 
         commit(controller.fenceExpired(100));
@@ -122,7 +128,8 @@ class ControllerTest {
     void aNodeIsUnfencedOnlyAfterItHasAppliedItsFencing() {
         long before = index;
         commit(controller.fenceBroker(1, 1));
-        assertThat(commit(controller.heartbeat(new Heartbeat(1, 1, before), 10))).isEqualTo(Errors.NONE);
+        assertThat(commit(controller.heartbeat(new Heartbeat(1, 1, before), 10)))
+                .isEqualTo(Errors.NONE);
         assertThat(image.nodes().isLive(1)).isFalse();
         heartbeat(1, 20);
         assertThat(image.nodes().isLive(1)).isTrue();
@@ -149,11 +156,13 @@ class ControllerTest {
         commit(controller.fenceBroker(3, 3));
         commit(controller.fenceBroker(2, 2));
         commit(controller.fenceBroker(1, 1));
-        assertThat(commit(controller.register(restarted(2, 12, 12, -1, LogCondition.DAMAGED), 10))).isEqualTo(Errors.NONE);
+        assertThat(commit(controller.register(restarted(2, 12, 12, -1, LogCondition.DAMAGED), 10)))
+                .isEqualTo(Errors.NONE);
         heartbeat(2, 20);
         assertThat(state().hasLeader()).isFalse();
         assertThat(state().elr()).containsExactly(1);
-        commit(Decision.accepted(UncleanLeaderElection.of(image, image.topic(TOPIC).orElseThrow(), 0, Map.of())));
+        commit(Decision.accepted(
+                UncleanLeaderElection.of(image, image.topic(TOPIC).orElseThrow(), 0, Map.of())));
         assertThat(state().leader()).as("after an unclean leader election").isEqualTo(2);
     }
 
@@ -172,18 +181,22 @@ class ControllerTest {
     void aDuplicateRegistrationIsRejectedWhileTheFirstProcessHasALease() {
         heartbeat(2, 90);
         heartbeat(3, 90);
-        assertThat(commit(controller.register(restarted(1, 11, 11, -1, LogCondition.CLEAN), 99))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
-        assertThat(commit(controller.register(restarted(1, 11, 11, -1, LogCondition.CLEAN), 100))).isEqualTo(Errors.NONE);
+        assertThat(commit(controller.register(restarted(1, 11, 11, -1, LogCondition.CLEAN), 99)))
+                .isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        assertThat(commit(controller.register(restarted(1, 11, 11, -1, LogCondition.CLEAN), 100)))
+                .isEqualTo(Errors.NONE);
     }
 
     @Test
     void aNewRegistrationFencesThePreviousBrokerEpoch() {
         heartbeat(2, 5);
         heartbeat(3, 5);
-        assertThat(commit(controller.register(restarted(1, 11, 1, 1, LogCondition.CLEAN), 10))).isEqualTo(Errors.NONE);
+        assertThat(commit(controller.register(restarted(1, 11, 1, 1, LogCondition.CLEAN), 10)))
+                .isEqualTo(Errors.NONE);
         assertThat(state().leader()).isEqualTo(2);
         assertThat(commit(controller.heartbeat(new Heartbeat(1, 1, index), 20))).isEqualTo(Errors.STALE_BROKER_EPOCH);
-        assertThat(commit(controller.heartbeat(new Heartbeat(9, 1, index), 20))).isEqualTo(Errors.BROKER_ID_NOT_REGISTERED);
+        assertThat(commit(controller.heartbeat(new Heartbeat(9, 1, index), 20)))
+                .isEqualTo(Errors.BROKER_ID_NOT_REGISTERED);
     }
 
     @Test
@@ -195,7 +208,9 @@ class ControllerTest {
         assertThat(state().leaderEpoch()).isZero();
         assertThat(commit(controller.alterIsr(request))).isEqualTo(Errors.INVALID_UPDATE_VERSION);
         assertThat(commit(controller.alterIsr(isrRequest(2, 1, 2)))).isEqualTo(Errors.NOT_CONTROLLER);
-        assertThat(commit(controller.alterIsr(isrRequest(1, 2, 3)))).as("without the leader").isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(commit(controller.alterIsr(isrRequest(1, 2, 3))))
+                .as("without the leader")
+                .isEqualTo(Errors.INVALID_REQUEST);
         IsrChangeRequest withThree = isrRequest(1, 1, 2, 3);
         commit(controller.fenceBroker(3, 3));
         assertThat(commit(controller.alterIsr(withThree))).isEqualTo(Errors.INELIGIBLE_REPLICA);
@@ -203,20 +218,23 @@ class ControllerTest {
         assertThat(commit(controller.alterIsr(withThree))).isEqualTo(Errors.STALE_BROKER_EPOCH);
         heartbeat(1, 50);
         assertThat(commit(controller.alterIsr(withThree))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
-        assertThat(commit(controller.alterIsr(new IsrChangeRequest(new Uuid(9, 9), 0, 1, 1, 0, 0, Map.of())))).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        assertThat(commit(controller.alterIsr(new IsrChangeRequest(new Uuid(9, 9), 0, 1, 1, 0, 0, Map.of()))))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_ID);
     }
 
     @Test
     void aNewControllerGrantsEveryNodeAFullLease() {
         Controller next = new Controller(image, index, TIMES, 1_000);
         assertThat(next.fenceExpired(1_099).records()).isEmpty();
-        assertThat(next.fenceExpired(1_100).records()).contains(new MetadataRecord.NodeFenced(1, true), new MetadataRecord.NodeFenced(3, true));
+        assertThat(next.fenceExpired(1_100).records())
+                .contains(new MetadataRecord.NodeFenced(1, true), new MetadataRecord.NodeFenced(3, true));
     }
 
     @Test
     void theOnlyReplicaLeadsAgainWhateverItLost() {
         Uuid single = new Uuid(1, 2);
-        image = image.with(List.of(new MetadataRecord.TopicCreated(single, "single", 1, 0, Map.of()),
+        image = image.with(List.of(
+                new MetadataRecord.TopicCreated(single, "single", 1, 0, Map.of()),
                 new MetadataRecord.PartitionSet(single, 0, PartitionState.created(List.of(3)))));
         controller = new Controller(image, index, TIMES, 0);
         heartbeat(1, 5);

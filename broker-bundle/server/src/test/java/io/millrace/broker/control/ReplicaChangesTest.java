@@ -31,7 +31,8 @@ class ReplicaChangesTest {
     @BeforeEach
     void register() {
         for (int id = 1; id <= 4; id++) {
-            commit(new MetadataRecord.NodeRegistered(id, id, new Uuid(2, id), List.of(), null, List.of(), Map.of()),
+            commit(
+                    new MetadataRecord.NodeRegistered(id, id, new Uuid(2, id), List.of(), null, List.of(), Map.of()),
                     new NodeFenced(id, false));
         }
     }
@@ -68,7 +69,8 @@ class ReplicaChangesTest {
 
     @Test
     void loweringMinIsrOfTheTopicEmptiesTheElr() {
-        createTopic(Map.of("min.insync.replicas", "2"),
+        createTopic(
+                Map.of("min.insync.replicas", "2"),
                 new PartitionState(List.of(1, 2), NONE, NONE, List.of(1), List.of(2), 1, 0, 0));
         commit(new TopicConfigured(TOPIC, Map.of("min.insync.replicas", "2", "retention.ms", "5")));
         assertThat(state().elr()).containsExactly(2);
@@ -86,7 +88,9 @@ class ReplicaChangesTest {
 
     @Test
     void aCancelKeepsTheNewReplicaThatAloneHasAllRecordsUntilTheOriginalHasCaughtUp() {
-        createTopic(Map.of(), new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), NONE, List.of(2), NO_LEADER, 2, 5));
+        createTopic(
+                Map.of(),
+                new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), NONE, List.of(2), NO_LEADER, 2, 5));
         commit(new PartitionSet(TOPIC, 0, Reassignment.cancelled(image, topic(), 0)));
         assertThat(state().replicas()).containsExactly(1, 2);
         assertThat(state().elr()).containsExactly(2);
@@ -101,7 +105,9 @@ class ReplicaChangesTest {
 
     @Test
     void aCancelDropsTheNewReplicasAtOnceIfTheOriginalOneLeads() {
-        createTopic(Map.of(), new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), List.of(2, 1), NONE, 1, 0, 5));
+        createTopic(
+                Map.of(),
+                new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), List.of(2, 1), NONE, 1, 0, 5));
         PartitionState cancelled = Reassignment.cancelled(image, topic(), 0);
         assertThat(cancelled.replicas()).containsExactly(1);
         assertThat(Reassignment.isInProgress(cancelled)).isFalse();
@@ -114,12 +120,14 @@ class ReplicaChangesTest {
         commit(NodeRemoval.of(image, 3));
         assertThat(ReplicaReplacement.next(image)).isEmpty();
         assertThat(state().replicas()).containsExactly(1, 2, 3);
-        assertThat(Replication.minIsr(image, topic(), state().establishedReplicaCount())).isEqualTo(2);
+        assertThat(Replication.minIsr(image, topic(), state().establishedReplicaCount()))
+                .isEqualTo(2);
 
         commit(new NodeFenced(4, false));
         commit(ReplicaReplacement.next(image));
         assertThat(ReplicaReplacement.next(image)).isEmpty();
-        assertThat(Replication.minIsr(image, topic(), state().establishedReplicaCount())).isEqualTo(2);
+        assertThat(Replication.minIsr(image, topic(), state().establishedReplicaCount()))
+                .isEqualTo(2);
         commit(new PartitionSet(TOPIC, 0, state().withIsr(List.of(1, 2, 4), NONE)));
         commit(Reassignment.completed(image));
         assertThat(state().replicas()).containsExactlyInAnyOrder(1, 2, 4);

@@ -36,7 +36,8 @@ class UncleanRecoveryTest {
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.MetadataVersionSet(MetadataVersion.LATEST));
         for (int id = 1; id <= 3; id++) {
-            records.add(new MetadataRecord.NodeRegistered(id, id, new Uuid(2, id), List.of(), null, List.of(disk(id)), FEATURES));
+            records.add(new MetadataRecord.NodeRegistered(
+                    id, id, new Uuid(2, id), List.of(), null, List.of(disk(id)), FEATURES));
             records.add(new MetadataRecord.NodeFenced(id, false));
         }
         records.add(new MetadataRecord.TopicCreated(TOPIC, PARTITION.topic(), 1, 0, Map.of()));
@@ -66,21 +67,31 @@ class UncleanRecoveryTest {
         return image.partition(topic(), 0);
     }
 
-    private Registration registration(int node, int disk, LogCondition logCondition, Uuid previous, Set<TopicPartition> lost) {
+    private Registration registration(
+            int node, int disk, LogCondition logCondition, Uuid previous, Set<TopicPartition> lost) {
         Uuid process = new Uuid(2, ++processes);
-        return new Registration(node, process, List.of(), null, List.of(disk(disk)), FEATURES,
-                image.nodes().node(node).orElseThrow().epoch(), logCondition,
+        return new Registration(
+                node,
+                process,
+                List.of(),
+                null,
+                List.of(disk(disk)),
+                FEATURES,
+                image.nodes().node(node).orElseThrow().epoch(),
+                logCondition,
                 new StorageReport(Set.of(previous, process), Set.of(PARTITION), lost));
     }
 
     private Registration registration(int node, LogCondition logCondition) {
-        return registration(node, node, logCondition, image.nodes().node(node).orElseThrow().incarnation(), Set.of());
+        return registration(
+                node, node, logCondition, image.nodes().node(node).orElseThrow().incarnation(), Set.of());
     }
 
     private void start(Registration registration) {
         assertThat(commit(controller.register(registration, 200))).isEqualTo(Errors.NONE);
         int node = registration.node();
-        commit(controller.heartbeat(new Heartbeat(node, image.nodes().node(node).orElseThrow().epoch(), index), 200));
+        commit(controller.heartbeat(
+                new Heartbeat(node, image.nodes().node(node).orElseThrow().epoch(), index), 200));
     }
 
     private void outage() {
@@ -88,18 +99,29 @@ class UncleanRecoveryTest {
     }
 
     private ReplicaLogInfo log(long end, Epoch... epochs) {
-        return new ReplicaLogInfo(state().leaderEpoch(), end, 0, epochs.length == 0 ? List.of(new Epoch(0, 0)) : List.of(epochs), false, false);
+        return new ReplicaLogInfo(
+                state().leaderEpoch(),
+                end,
+                0,
+                epochs.length == 0 ? List.of(new Epoch(0, 0)) : List.of(epochs),
+                false,
+                false);
     }
 
     private int recovered(Map<Integer, ReplicaLogInfo> logs) {
-        return image.with(UncleanRecovery.of(image, topic(), 0, logs)).partition(topic(), 0).leader();
+        return image.with(UncleanRecovery.of(image, topic(), 0, logs))
+                .partition(topic(), 0)
+                .leader();
     }
 
     @Test
     void nodesThatRestartTogetherAllStayEligible() {
-        assertThat(commit(controller.register(registration(1, LogCondition.UNCLEAN), 10))).isEqualTo(Errors.NOT_CONTROLLER);
-        assertThat(commit(controller.register(registration(2, LogCondition.UNCLEAN), 10))).isEqualTo(Errors.NOT_CONTROLLER);
-        assertThat(commit(controller.register(registration(3, LogCondition.UNCLEAN), 10))).isEqualTo(Errors.NONE);
+        assertThat(commit(controller.register(registration(1, LogCondition.UNCLEAN), 10)))
+                .isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(commit(controller.register(registration(2, LogCondition.UNCLEAN), 10)))
+                .isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(commit(controller.register(registration(3, LogCondition.UNCLEAN), 10)))
+                .isEqualTo(Errors.NONE);
 
         assertThat(state().elr()).containsExactly(1, 2);
         assertThat(state().lastKnownElr()).containsExactly(3);
@@ -121,7 +143,9 @@ class UncleanRecoveryTest {
         start(registration(3, LogCondition.UNCLEAN));
         assertThat(state().hasLeader()).isFalse();
         assertThat(recovered(Map.of(1, log(50), 3, log(100)))).isEqualTo(3);
-        assertThat(recovered(Map.of(1, log(100), 3, log(100)))).as("the preferred replica wins a tie").isEqualTo(1);
+        assertThat(recovered(Map.of(1, log(100), 3, log(100))))
+                .as("the preferred replica wins a tie")
+                .isEqualTo(1);
     }
 
     @Test
@@ -153,7 +177,8 @@ class UncleanRecoveryTest {
         ReplicaLogInfo later = log(6, new Epoch(1, 5), new Epoch(0, 0));
         assertThat(recovered(Map.of(1, log(9), 2, later))).isEqualTo(2);
 
-        ReplicaLogInfo committed = new ReplicaLogInfo(state().leaderEpoch(), 9, 9, List.of(new Epoch(0, 0)), false, false);
+        ReplicaLogInfo committed =
+                new ReplicaLogInfo(state().leaderEpoch(), 9, 9, List.of(new Epoch(0, 0)), false, false);
         assertThat(recovered(Map.of(1, committed, 2, later))).isEqualTo(1);
     }
 
@@ -190,13 +215,15 @@ class UncleanRecoveryTest {
 
     @Test
     void theMetadataVersionRisesWithTheLastNodeAndThenKeepsOlderReleasesOut() {
-        MetadataRecord old = new MetadataRecord.NodeRegistered(2, 9, new Uuid(2, 9), List.of(), null, List.of(), Map.of());
+        MetadataRecord old =
+                new MetadataRecord.NodeRegistered(2, 9, new Uuid(2, 9), List.of(), null, List.of(), Map.of());
         ClusterImage mixed = ClusterImage.EMPTY.with(records().subList(1, 7)).with(old);
         assertThat(MetadataVersion.upgrade(mixed)).isEmpty();
         assertThat(MetadataVersion.upgrade(mixed.with(records().get(3))))
                 .containsExactly(new MetadataRecord.MetadataVersionSet(MetadataVersion.LATEST));
 
-        Registration downgraded = new Registration(2, new Uuid(2, 9), List.of(), null, List.of(disk(2)), Map.of(), 2, LogCondition.CLEAN);
+        Registration downgraded =
+                new Registration(2, new Uuid(2, 9), List.of(), null, List.of(disk(2)), Map.of(), 2, LogCondition.CLEAN);
         assertThat(commit(controller.register(downgraded, 200))).isEqualTo(Errors.UNSUPPORTED_VERSION);
     }
 }

@@ -40,13 +40,20 @@ public record LocalLeaderPartitions(LogStore store, boolean hasSuccessors) imple
 
     @Override
     public int ensureInternal(String topic, int partitions, Map<String, String> config) {
-        store.create(IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(topic, index)).toList(), id(topic), LogConfig.defaults());
+        store.create(
+                IntStream.range(0, partitions)
+                        .mapToObj(index -> new TopicPartition(topic, index))
+                        .toList(),
+                id(topic),
+                LogConfig.defaults());
         return partitions;
     }
 
     @Override
     public void tell(LeadershipListener listener) {
-        store.logs().stream().sorted(Comparator.comparing(log -> log.topicPartition().partition())).forEach(log -> listener.onElected(new LedPartition(log, 0)));
+        store.logs().stream()
+                .sorted(Comparator.comparing(log -> log.topicPartition().partition()))
+                .forEach(log -> listener.onElected(new LedPartition(log, 0)));
     }
 
     @Override

@@ -48,17 +48,28 @@ class DelegationTokensTest {
                 long requested = period(random);
                 boolean renews = random.nextBoolean();
                 byte[] hmac = tokens.hmac(token.id());
-                token = put(renews ? tokens.renew(image, hmac, ANN, requested, now) : tokens.expire(image, hmac, ANN, Math.max(0, requested), now), now);
+                token = put(
+                        renews
+                                ? tokens.renew(image, hmac, ANN, requested, now)
+                                : tokens.expire(image, hmac, ANN, Math.max(0, requested), now),
+                        now);
                 assertThat(token.expiresAt()).as("seed %d", seed).isBetween(now, start + MAX_LIFETIME_MS);
-                assertThat(tokens.valid(image, token.id(), now)).as("seed %d", seed).contains(token);
+                assertThat(tokens.valid(image, token.id(), now))
+                        .as("seed %d", seed)
+                        .contains(token);
                 now += random.nextInt(150);
             }
             long after = Math.max(now, start + MAX_LIFETIME_MS + 1);
-            assertThat(tokens.valid(image, token.id(), after)).as("seed %d", seed).isEmpty();
+            assertThat(tokens.valid(image, token.id(), after))
+                    .as("seed %d", seed)
+                    .isEmpty();
             String expiredId = token.id();
-            assertThatThrownBy(() -> tokens.renew(image, tokens.hmac(expiredId), ANN, 1, after)).isInstanceOf(DelegationTokenExpiredException.class);
+            assertThatThrownBy(() -> tokens.renew(image, tokens.hmac(expiredId), ANN, 1, after))
+                    .isInstanceOf(DelegationTokenExpiredException.class);
             put(tokens.create(image, "next", ANN, ANN, List.of(), 0, after), after);
-            assertThat(image.values().of(DelegationToken.KIND)).as("seed %d", seed).containsOnlyKeys("next");
+            assertThat(image.values().of(DelegationToken.KIND))
+                    .as("seed %d", seed)
+                    .containsOnlyKeys("next");
         }
     }
 
@@ -73,7 +84,9 @@ class DelegationTokensTest {
     @Test
     void onlyUsersHaveTokens() {
         // A client with this token would authenticate as the user who has the connector's name.
-        assertThatThrownBy(() -> tokens.create(image, "t", new KafkaPrincipal("Connector", "admin"), ANN, List.of(), 0, 0)).isInstanceOf(InvalidPrincipalTypeException.class);
+        assertThatThrownBy(
+                        () -> tokens.create(image, "t", new KafkaPrincipal("Connector", "admin"), ANN, List.of(), 0, 0))
+                .isInstanceOf(InvalidPrincipalTypeException.class);
     }
 
     @Test
@@ -81,8 +94,10 @@ class DelegationTokensTest {
         for (int i = 0; i < DelegationTokens.MAX_PER_REQUESTER; i++) {
             put(tokens.create(image, "t" + i, ANN, ANN, List.of(), 0, 0), 0);
         }
-        assertThatThrownBy(() -> tokens.create(image, "more", ANN, ANN, List.of(), 0, 0)).isInstanceOf(PolicyViolationException.class);
-        assertThat(tokens.create(image, "later", ANN, ANN, List.of(), 0, EXPIRY_TIME_MS + 1)).isNotNull();
+        assertThatThrownBy(() -> tokens.create(image, "more", ANN, ANN, List.of(), 0, 0))
+                .isInstanceOf(PolicyViolationException.class);
+        assertThat(tokens.create(image, "later", ANN, ANN, List.of(), 0, EXPIRY_TIME_MS + 1))
+                .isNotNull();
     }
 
     @Test
@@ -90,6 +105,7 @@ class DelegationTokensTest {
         DelegationTokens disabled = new DelegationTokens("", MAX_LIFETIME_MS, EXPIRY_TIME_MS);
         put(tokens.create(image, "t", ANN, ANN, List.of(), 0, 0), 0);
         assertThat(disabled.valid(image, "t", 0)).isEmpty();
-        assertThatThrownBy(() -> disabled.create(image, "more", ANN, ANN, List.of(), 0, 0)).isInstanceOf(DelegationTokenDisabledException.class);
+        assertThatThrownBy(() -> disabled.create(image, "more", ANN, ANN, List.of(), 0, 0))
+                .isInstanceOf(DelegationTokenDisabledException.class);
     }
 }

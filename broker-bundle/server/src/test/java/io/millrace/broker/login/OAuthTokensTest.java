@@ -50,9 +50,13 @@ class OAuthTokensTest {
     }
 
     private static SaslSession login(OAuthTokens tokens, String token) {
-        SaslSession login = new SaslSession(new UserLogins(null, List.of(OAuthTokens.MECHANISM), Optional.empty(), tokens, null));
+        SaslSession login =
+                new SaslSession(new UserLogins(null, List.of(OAuthTokens.MECHANISM), Optional.empty(), tokens, null));
         login.handshake(new SaslHandshakeRequestData().setMechanism(OAuthTokens.MECHANISM), (short) 1);
-        login.authenticate(new SaslAuthenticateRequestData().setAuthBytes(("n,,\1auth=Bearer " + token + "\1\1").getBytes(StandardCharsets.UTF_8)), 0);
+        login.authenticate(
+                new SaslAuthenticateRequestData()
+                        .setAuthBytes(("n,,\1auth=Bearer " + token + "\1\1").getBytes(StandardCharsets.UTF_8)),
+                0);
         return login;
     }
 
@@ -63,24 +67,39 @@ class OAuthTokensTest {
         RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
         other.setKeyId("one");
         Path keys = Files.writeString(directory.resolve("keys.json"), new JsonWebKeySet(key).toJson());
-        OAuthTokens tokens = new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", keys.toUri().toString(), "sasl.oauthbearer.expected.audience", "millrace",
-                "sasl.oauthbearer.expected.issuer", "provider"));
+        OAuthTokens tokens = new OAuthTokens(Map.of(
+                "sasl.oauthbearer.jwks.endpoint.url",
+                keys.toUri().toString(),
+                "sasl.oauthbearer.expected.audience",
+                "millrace",
+                "sasl.oauthbearer.expected.issuer",
+                "provider"));
         assertThat(login(tokens, token(key, "millrace", 5)).principal()).hasToString("User:ann");
-        assertThat(tokens.principal(token(key, "millrace", 5)).map(Object::toString)).contains("User:ann");
+        assertThat(tokens.principal(token(key, "millrace", 5)).map(Object::toString))
+                .contains("User:ann");
         assertThat(tokens.principal("nonsense")).isEmpty();
-        assertThat(login(tokens, token(key, "others", 5)).principal()).as("wrong audience").isNull();
+        assertThat(login(tokens, token(key, "others", 5)).principal())
+                .as("wrong audience")
+                .isNull();
         SaslSession expired = login(tokens, token(key, "millrace", -5));
         assertThat(expired.principal()).as("expired").isNull();
         // The client acknowledges the error.
         expired.authenticate(new SaslAuthenticateRequestData().setAuthBytes(new byte[] {1}), 0);
         assertThat(expired.failure()).contains("no longer valid").doesNotContain("claims->");
-        assertThat(login(tokens, token(other, "millrace", 5)).principal()).as("signed with another key").isNull();
+        assertThat(login(tokens, token(other, "millrace", 5)).principal())
+                .as("signed with another key")
+                .isNull();
     }
 
     @Test
     void aMissingJwksEndpointIsRejected() {
-        assertThatThrownBy(() -> new OAuthTokens(Map.of())).isInstanceOf(IllegalStateException.class).hasMessageContaining("sasl.oauthbearer.jwks.endpoint.url");
-        assertThatThrownBy(() -> new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", directory.resolve("absent").toUri().toString())))
-                .isInstanceOf(IllegalStateException.class).hasMessageContaining("absent");
+        assertThatThrownBy(() -> new OAuthTokens(Map.of()))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("sasl.oauthbearer.jwks.endpoint.url");
+        assertThatThrownBy(() -> new OAuthTokens(Map.of(
+                        "sasl.oauthbearer.jwks.endpoint.url",
+                        directory.resolve("absent").toUri().toString())))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("absent");
     }
 }

@@ -16,9 +16,13 @@ class UsersTest {
     /** Includes the empty password, which a script sends when its variable is not set. */
     @ParameterizedTest
     @CsvSource({"ann, secret, true", "ann, guessed, false", "ann, '', false", "bob, secret, false", "bob, '', false"})
-    void onlyTheUsersOwnPasswordIsAccepted(String user, String password, boolean isAccepted) throws GeneralSecurityException {
-        ScramCredential credential = new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential("secret", Users.ITERATIONS);
-        ClusterImage image = ClusterImage.EMPTY.with(List.of(Users.record(ScramMechanism.SCRAM_SHA_512, "ann", credential)));
-        assertThat(new Users(() -> image).verifyPassword(user, password.toCharArray())).isEqualTo(isAccepted);
+    void onlyTheUsersOwnPasswordIsAccepted(String user, String password, boolean isAccepted)
+            throws GeneralSecurityException {
+        ScramCredential credential =
+                new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential("secret", Users.ITERATIONS);
+        ClusterImage image =
+                ClusterImage.EMPTY.with(List.of(Users.record(ScramMechanism.SCRAM_SHA_512, "ann", credential)));
+        assertThat(new Users(() -> image).verifyPassword(user, password.toCharArray()))
+                .isEqualTo(isAccepted);
     }
 }

@@ -8,8 +8,7 @@ import java.io.UncheckedIOException;
 /** Copies a record through its encoding, as another node would receive it. */
 public final class Encoded {
 
-    private Encoded() {
-    }
+    private Encoded() {}
 
     public static MetadataRecord copy(MetadataRecord record) {
         try {

@@ -36,6 +36,7 @@ class LedPartitionTest {
 
     @TempDir
     private Path directory;
+
     private LogStore store;
     private PartitionLog log;
     private LedPartition former;

@@ -26,7 +26,8 @@ class PlacementTest {
     private static ClusterImage nodes(int count) {
         List<MetadataRecord> records = new ArrayList<>();
         for (int id = 1; id <= count; id++) {
-            records.add(new MetadataRecord.NodeRegistered(id, id, new Uuid(1, id), List.of(), null, List.of(), Map.of()));
+            records.add(
+                    new MetadataRecord.NodeRegistered(id, id, new Uuid(1, id), List.of(), null, List.of(), Map.of()));
             records.add(new MetadataRecord.NodeFenced(id, false));
         }
         return ClusterImage.EMPTY.with(records);
@@ -42,12 +43,18 @@ class PlacementTest {
             for (int topic = 0; topic < TOPICS; topic++) {
                 int factor = 1 + random.nextInt(count);
                 List<PartitionState> placed = Placement.place(image, 1 + random.nextInt(20), factor);
-                List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicCreated(new Uuid(2, topic), "topic-" + topic, placed.size(), 0, Map.of())));
+                List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicCreated(
+                        new Uuid(2, topic), "topic-" + topic, placed.size(), 0, Map.of())));
                 for (int partition = 0; partition < placed.size(); partition++) {
-                    assertThat(new HashSet<>(placed.get(partition).replicas())).as("seed %d", seed).hasSize(factor);
+                    assertThat(new HashSet<>(placed.get(partition).replicas()))
+                            .as("seed %d", seed)
+                            .hasSize(factor);
                     records.add(new MetadataRecord.PartitionSet(new Uuid(2, topic), partition, placed.get(partition)));
                 }
-                assertThat(spread(placed.stream().collect(Collectors.toMap(PartitionState::leader, _ -> 1, Integer::sum)), count)).as("leaders of one topic, seed %d", seed)
+                assertThat(spread(
+                                placed.stream().collect(Collectors.toMap(PartitionState::leader, _ -> 1, Integer::sum)),
+                                count))
+                        .as("leaders of one topic, seed %d", seed)
                         .isLessThanOrEqualTo(1);
                 image = image.with(records);
             }
@@ -60,10 +67,14 @@ class PlacementTest {
                     preferred.merge(state.replicas().getFirst(), 1, Integer::sum);
                 }
             }
-            assertThat(spread(preferred, count)).as("seed %d: %s", seed, preferred).isLessThanOrEqualTo(1);
+            assertThat(spread(preferred, count))
+                    .as("seed %d: %s", seed, preferred)
+                    .isLessThanOrEqualTo(1);
             // Leaders are placed first, regardless of a node's other replicas, so each topic may put a node one replica
             // ahead.
-            assertThat(spread(replicas, count)).as("seed %d: %s", seed, replicas).isLessThanOrEqualTo(TOPICS);
+            assertThat(spread(replicas, count))
+                    .as("seed %d: %s", seed, replicas)
+                    .isLessThanOrEqualTo(TOPICS);
         }
     }
 
@@ -74,7 +85,10 @@ class PlacementTest {
     @Test
     void theReplicationFactorCannotExceedTheNumberOfNodes() {
         assertThat(Placement.place(nodes(2), 1, 2)).hasSize(1);
-        assertThatThrownBy(() -> Placement.place(nodes(2), 1, 3)).isInstanceOf(InvalidReplicationFactorException.class).hasMessageContaining("3").hasMessageContaining("2");
+        assertThatThrownBy(() -> Placement.place(nodes(2), 1, 3))
+                .isInstanceOf(InvalidReplicationFactorException.class)
+                .hasMessageContaining("3")
+                .hasMessageContaining("2");
         assertThatThrownBy(() -> Placement.place(nodes(2), 1, 0)).isInstanceOf(InvalidReplicationFactorException.class);
     }
 
@@ -87,13 +101,23 @@ class PlacementTest {
                 assertThat(state.isr()).containsExactlyInAnyOrder(2, 3).contains(state.leader());
             });
         }
-        assertThat(Placement.place(image, 4, 2)).allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(2, 3));
+        assertThat(Placement.place(image, 4, 2))
+                .allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(2, 3));
     }
 
     @Test
     void topicsWithoutAFactorFollowTheNumberOfNodes() {
-        assertThat(Placement.place(nodes(2), 1, Replication.BY_CLUSTER_SIZE).getFirst().replicas()).hasSize(1);
-        assertThat(Placement.place(nodes(3), 1, Replication.BY_CLUSTER_SIZE).getFirst().replicas()).hasSize(3);
-        assertThat(Placement.place(nodes(5), 1, Replication.BY_CLUSTER_SIZE).getFirst().replicas()).hasSize(3);
+        assertThat(Placement.place(nodes(2), 1, Replication.BY_CLUSTER_SIZE)
+                        .getFirst()
+                        .replicas())
+                .hasSize(1);
+        assertThat(Placement.place(nodes(3), 1, Replication.BY_CLUSTER_SIZE)
+                        .getFirst()
+                        .replicas())
+                .hasSize(3);
+        assertThat(Placement.place(nodes(5), 1, Replication.BY_CLUSTER_SIZE)
+                        .getFirst()
+                        .replicas())
+                .hasSize(3);
     }
 }

@@ -7,8 +7,7 @@ import java.util.List;
 /** Writes a metadata journal for a node to find at startup. */
 public final class WrittenJournal {
 
-    private WrittenJournal() {
-    }
+    private WrittenJournal() {}
 
     public static void write(Path file, List<MetadataRecord> records) throws IOException {
         try (FileJournal journal = FileJournal.open(file)) {

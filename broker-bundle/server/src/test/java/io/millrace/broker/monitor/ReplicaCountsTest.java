@@ -33,7 +33,8 @@ class ReplicaCountsTest {
     }
 
     private static ClusterImage image(List<PartitionState> states) {
-        ClusterImage image = ClusterImage.EMPTY.with(new MetadataRecord.TopicCreated(TOPIC, "orders", states.size(), 0, Map.of("min.insync.replicas", "2")));
+        ClusterImage image = ClusterImage.EMPTY.with(
+                new MetadataRecord.TopicCreated(TOPIC, "orders", states.size(), 0, Map.of("min.insync.replicas", "2")));
         for (int index = 0; index < states.size(); index++) {
             image = image.with(new MetadataRecord.PartitionSet(TOPIC, index, states.get(index)));
         }

@@ -34,7 +34,8 @@ class PeerKeepAliveTest {
         try (PeerServer server = PeerServer.bind(new InetSocketAddress("127.0.0.1", 0))) {
             server.accept(new Silent(), PeerAuthenticator.NONE);
             AtomicInteger probes = new AtomicInteger();
-            PeerKeepAlive keepAlive = new PeerKeepAlive(() -> probes.incrementAndGet() <= 2 ? CompletableFuture.completedFuture(ByteBuffer.allocate(0))
+            PeerKeepAlive keepAlive = new PeerKeepAlive(() -> probes.incrementAndGet() <= 2
+                    ? CompletableFuture.completedFuture(ByteBuffer.allocate(0))
                     : CompletableFuture.failedFuture(new TimeoutException()));
             try (PeerStream stream = PeerServer.connect(server.address(), HELLO, PeerAuthenticator.NONE)) {
                 keepAlive.watch(stream);
@@ -55,7 +56,8 @@ class PeerKeepAliveTest {
                 if (probes.incrementAndGet() > 4) {
                     probedRepeatedly.complete(null);
                 }
-                return CompletableFuture.<ByteBuffer>failedFuture(new PeerRejectedException("unknown request type")).whenComplete((_, _) -> { });
+                return CompletableFuture.<ByteBuffer>failedFuture(new PeerRejectedException("unknown request type"))
+                        .whenComplete((_, _) -> {});
             });
             try (PeerStream stream = PeerServer.connect(server.address(), HELLO, PeerAuthenticator.NONE)) {
                 keepAlive.watch(stream);

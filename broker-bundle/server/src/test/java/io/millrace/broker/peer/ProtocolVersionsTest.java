@@ -32,7 +32,8 @@ class ProtocolVersionsTest {
 
         @Override
         public void serve(Hello hello, PeerStream stream) throws IOException {
-            stream.write(ByteBuffer.allocate(Short.BYTES).putShort(stream.version()).flip());
+            stream.write(
+                    ByteBuffer.allocate(Short.BYTES).putShort(stream.version()).flip());
         }
     }
 
@@ -47,7 +48,9 @@ class ProtocolVersionsTest {
                 PeerStream stream = PeerStream.connect(server.address(), PeerAuthenticator.NONE)) {
             server.accept(new VersionEchoHost(), PeerAuthenticator.NONE);
             stream.write(bytes(FIRST_HELLO + range));
-            assertThat(stream.read().getShort()).as("length of the rejection reason").isZero();
+            assertThat(stream.read().getShort())
+                    .as("length of the rejection reason")
+                    .isZero();
             assertThat(stream.read().getShort()).isEqualTo(expected);
         }
     }
@@ -67,7 +70,8 @@ class ProtocolVersionsTest {
     void aCallerThatNeedsVersionTwoRejectsAnEarlierRelease() throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(ANY_PORT)) {
             InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
-            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.connect(address, HELLO, PeerAuthenticator.NONE, 2));
+            FutureTask<PeerStream> call =
+                    new FutureTask<>(() -> PeerServer.connect(address, HELLO, PeerAuthenticator.NONE, 2));
             Thread.startVirtualThread(call);
             try (PeerStream called = PeerStream.accepted(server.accept(), PeerAuthenticator.NONE)) {
                 called.read();
@@ -82,7 +86,8 @@ class ProtocolVersionsTest {
     void aCallerSendsAVersionOneHelloAndNegotiatesWithTheServersRange(String range, short expected) throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(ANY_PORT)) {
             InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
-            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.connect(address, HELLO, PeerAuthenticator.NONE));
+            FutureTask<PeerStream> call =
+                    new FutureTask<>(() -> PeerServer.connect(address, HELLO, PeerAuthenticator.NONE));
             Thread.startVirtualThread(call);
             try (PeerStream called = PeerStream.accepted(server.accept(), PeerAuthenticator.NONE)) {
                 assertThat(HexFormat.of().formatHex(called.read().array())).startsWith(FIRST_HELLO);

@@ -42,7 +42,8 @@ class IsrUpdaterTest {
     private static ClusterImage threeNodes() {
         List<MetadataRecord> records = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
-            records.add(new MetadataRecord.NodeRegistered(node, node, new Uuid(2, node), List.of(), null, List.of(), Map.of()));
+            records.add(new MetadataRecord.NodeRegistered(
+                    node, node, new Uuid(2, node), List.of(), null, List.of(), Map.of()));
             records.add(new MetadataRecord.NodeFenced(node, false));
         }
         records.add(new MetadataRecord.TopicCreated(TOPIC, "orders", 1, 0, Map.of()));
@@ -72,12 +73,24 @@ class IsrUpdaterTest {
         };
         try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
             PartitionLog log = store.create(new TopicPartition("orders", 0), TOPIC, LogConfig.defaults(), 0);
-            LeaderReplica leader = LeaderReplica.begin(1, new PartitionId(TOPIC, 0), PartitionAssignment.of(image, image.topic("orders").orElseThrow(), 0), log, 0, MAX_LAG_MS,
+            LeaderReplica leader = LeaderReplica.begin(
+                    1,
+                    new PartitionId(TOPIC, 0),
+                    PartitionAssignment.of(image, image.topic("orders").orElseThrow(), 0),
+                    log,
+                    0,
+                    MAX_LAG_MS,
                     () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-            log.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("value".getBytes(StandardCharsets.UTF_8))), Origin.CLIENT, 0, true);
+            log.append(
+                    MemoryRecords.withRecords(
+                            Compression.NONE, new SimpleRecord("value".getBytes(StandardCharsets.UTF_8))),
+                    Origin.CLIENT,
+                    0,
+                    true);
             try (IsrUpdater updater = new IsrUpdater(1, images, () -> List.of(leader))) {
                 assertThat(updater).isNotNull();
-                MetadataRecord.PartitionSet set = (MetadataRecord.PartitionSet) committed.take().getFirst();
+                MetadataRecord.PartitionSet set =
+                        (MetadataRecord.PartitionSet) committed.take().getFirst();
                 assertThat(set.state().isr()).containsExactly(1);
                 assertThat(set.state().leader()).isEqualTo(1);
             }

@@ -26,14 +26,21 @@ class LeaderStateTest {
     private static ClusterNodes nodes() {
         List<MetadataRecord> records = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            records.add(new MetadataRecord.NodeRegistered(id, 10 + id, new Uuid(2, id), List.of(), null, List.of(), Map.of()));
+            records.add(new MetadataRecord.NodeRegistered(
+                    id, 10 + id, new Uuid(2, id), List.of(), null, List.of(), Map.of()));
             records.add(new MetadataRecord.NodeFenced(id, false));
         }
         return ClusterImage.EMPTY.with(records).nodes();
     }
 
     private static PartitionAssignment inSync(int partitionEpoch, Integer... isr) {
-        return new PartitionAssignment(TOPIC, 0, new PartitionState(List.of(1, 2, 3), List.of(), List.of(), List.of(isr), List.of(), 1, 4, partitionEpoch), NODES, 2);
+        return new PartitionAssignment(
+                TOPIC,
+                0,
+                new PartitionState(
+                        List.of(1, 2, 3), List.of(), List.of(), List.of(isr), List.of(), 1, 4, partitionEpoch),
+                NODES,
+                2);
     }
 
     /** Returns a leader with 10 records from previous leaders, all on stable storage. */
@@ -120,10 +127,16 @@ class LeaderStateTest {
 
     @Test
     void aNewReplicaThatFetchesBeforeTheLeaderKnowsItJoinsTheIsr() {
-        LeaderState leader = leader(new PartitionAssignment(TOPIC, 0, new PartitionState(List.of(1), List.of(), List.of(), List.of(1), List.of(), 1, 4, 0), NODES, 1));
+        LeaderState leader = leader(new PartitionAssignment(
+                TOPIC,
+                0,
+                new PartitionState(List.of(1), List.of(), List.of(), List.of(1), List.of(), 1, 4, 0),
+                NODES,
+                1));
         fetched(leader, 2, 10, 10, 1);
         leader.update(inSync(1, 1), 2);
-        assertThat(leader.proposeIsrChange(3)).hasValueSatisfying(request -> assertThat(request.isr()).isEqualTo(Map.of(1, 11L, 2, 12L)));
+        assertThat(leader.proposeIsrChange(3))
+                .hasValueSatisfying(request -> assertThat(request.isr()).isEqualTo(Map.of(1, 11L, 2, 12L)));
     }
 
     /** KIP-207: the previous leader may have exposed all of its records to consumers. */
@@ -146,7 +159,9 @@ class LeaderStateTest {
         IsrChangeRequest request = leader.proposeIsrChange(MAX_LAG_MS + 1).orElseThrow();
         assertThat(request).isEqualTo(new IsrChangeRequest(TOPIC, 0, 1, 11, 4, 7, Map.of(1, 11L, 2, 12L)));
         assertThat(leader.proposeIsrChange(MAX_LAG_MS + 2)).as("one at a time").isEmpty();
-        assertThat(leader.highWatermark()).as("until the ISR shrink is committed").isZero();
+        assertThat(leader.highWatermark())
+                .as("until the ISR shrink is committed")
+                .isZero();
         leader.onIsrChangeResponse(request, Errors.NONE);
         leader.update(inSync(8, 1, 2), MAX_LAG_MS + 3);
         assertThat(leader.highWatermark()).isEqualTo(20);

@@ -10,8 +10,13 @@ import org.junit.jupiter.api.Test;
 class ReplicateAckTest {
 
     private static ReplicateAck ack(long firstStart, long secondStart) {
-        return new ReplicateAck(7, List.of(new ReplicateAck.Progress(new PartitionId(new Uuid(1, 1), 0), new FetchPosition(4, 100, 3), 90, firstStart),
-                new ReplicateAck.Progress(new PartitionId(new Uuid(1, 2), 5), new FetchPosition(2, 50, 2), 50, secondStart)));
+        return new ReplicateAck(
+                7,
+                List.of(
+                        new ReplicateAck.Progress(
+                                new PartitionId(new Uuid(1, 1), 0), new FetchPosition(4, 100, 3), 90, firstStart),
+                        new ReplicateAck.Progress(
+                                new PartitionId(new Uuid(1, 2), 5), new FetchPosition(2, 50, 2), 50, secondStart)));
     }
 
     @Test
@@ -22,6 +27,7 @@ class ReplicateAckTest {
     @Test
     void readsTheFormatWithoutLogStartOffsets() {
         ByteBuffer bytes = ack(10, 20).bytes();
-        assertThat(ReplicateAck.read(bytes.limit(bytes.limit() - 2 * Long.BYTES))).isEqualTo(ack(ReplicateAck.UNKNOWN_LOG_START, ReplicateAck.UNKNOWN_LOG_START));
+        assertThat(ReplicateAck.read(bytes.limit(bytes.limit() - 2 * Long.BYTES)))
+                .isEqualTo(ack(ReplicateAck.UNKNOWN_LOG_START, ReplicateAck.UNKNOWN_LOG_START));
     }
 }

@@ -22,11 +22,15 @@ class ReplicationThrottleTest {
     private final ReplicationThrottle throttle = new ReplicationThrottle(1, () -> image);
 
     private void throttled(String side, String replicas, String node, int rate) {
-        image = ClusterImage.EMPTY.with(new MetadataRecord.TopicCreated(ORDERS, "orders", 2, 0, Map.of(side + ".replication.throttled.replicas", replicas)))
-                .with(new MetadataRecord.ResourceConfigured(new ConfigResource(ConfigResource.Type.BROKER, node),
+        image = ClusterImage.EMPTY
+                .with(new MetadataRecord.TopicCreated(
+                        ORDERS, "orders", 2, 0, Map.of(side + ".replication.throttled.replicas", replicas)))
+                .with(new MetadataRecord.ResourceConfigured(
+                        new ConfigResource(ConfigResource.Type.BROKER, node),
                         Map.of(side + ".replication.throttled.rate", Integer.toString(rate))));
         for (int index = 0; index < 2; index++) {
-            image = image.with(new MetadataRecord.PartitionSet(ORDERS, index, PartitionState.created(List.of(1, 2, 3, 4), List.of(1, 2))));
+            image = image.with(new MetadataRecord.PartitionSet(
+                    ORDERS, index, PartitionState.created(List.of(1, 2, 3, 4), List.of(1, 2))));
         }
     }
 

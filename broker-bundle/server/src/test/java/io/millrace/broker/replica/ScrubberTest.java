@@ -32,13 +32,15 @@ class ScrubberTest {
         try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
             PartitionLog log = store.create(new TopicPartition("orders", 0), new Uuid(1, 1), LogConfig.of(Map.of()), 0);
             for (int batch = 0; batch < 5; batch++) {
-                MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[400_000]));
+                MemoryRecords records =
+                        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[400_000]));
                 log.append(records, PartitionLog.Origin.CLIENT, 0, false);
             }
             new Scrubber(() -> List.of(log), () -> rate(Long.MAX_VALUE)).scrub();
             assertThat(log.replica().damagedFrom()).isEmpty();
 
-            try (RandomAccessFile file = new RandomAccessFile(directory.resolve("orders-0/" + "0".repeat(20) + ".log").toFile(), "rw")) {
+            try (RandomAccessFile file = new RandomAccessFile(
+                    directory.resolve("orders-0/" + "0".repeat(20) + ".log").toFile(), "rw")) {
                 file.seek(1_400_000);
                 file.write(1);
             }

@@ -40,6 +40,7 @@ class CoordinatorMoveTest {
 
     @TempDir
     private Path directory;
+
     private final Clockwork clockwork = new Clockwork();
     private final CompletableFuture<Void> markerRequested = new CompletableFuture<>();
     private final CompletableFuture<Void> markerWritten = new CompletableFuture<>();
@@ -56,7 +57,8 @@ class CoordinatorMoveTest {
         partitions = new MovingPartitions(store);
         CoordinatorSettings settings = CoordinatorSettings.standard();
         groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
-        transactions = TransactionCoordinator.start(partitions, groups.shards(), (_, _) -> writeMarker(), Clock.systemUTC(), clockwork, settings);
+        transactions = TransactionCoordinator.start(
+                partitions, groups.shards(), (_, _) -> writeMarker(), Clock.systemUTC(), clockwork, settings);
         producer = transactions.init(ID, 60_000, Producer.NONE).producer();
         transactions.add(ID, producer, List.of(REMOTE), 2).decided().awaitDurable();
         transactionLog = store.log(transactions.shards().partition(ID)).orElseThrow();
@@ -124,11 +126,20 @@ class CoordinatorMoveTest {
     }
 
     private Ending commit() {
-        return transactions.end(ID, producer, true, 2, end -> new EndTxnResponse(new EndTxnResponseData().setErrorCode(end.error().code())));
+        return transactions.end(
+                ID,
+                producer,
+                true,
+                2,
+                end -> new EndTxnResponse(
+                        new EndTxnResponseData().setErrorCode(end.error().code())));
     }
 
     private State state() {
-        return transactions.shards().of(ID).run((shard, _) -> shard.transaction(ID).state());
+        return transactions
+                .shards()
+                .of(ID)
+                .run((shard, _) -> shard.transaction(ID).state());
     }
 
     private AbstractResponse writeMarker() {

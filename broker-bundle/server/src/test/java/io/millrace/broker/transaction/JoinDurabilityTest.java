@@ -41,15 +41,19 @@ class JoinDurabilityTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aPartitionIsAddedDurablyBeforeRecordsAreWrittenIfAnotherNodeCanTakeOver(boolean hasSuccessors) {
-        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC()); Clockwork clockwork = new Clockwork()) {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC());
+                Clockwork clockwork = new Clockwork()) {
             LocalLeaderPartitions partitions = new LocalLeaderPartitions(store, hasSuccessors);
             partitions.ensureInternal(ORDERS.topic(), 1, Map.of());
             CoordinatorSettings settings = CoordinatorSettings.standard();
-            try (GroupCoordinator groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
-                    TransactionCoordinator transactions = TransactionCoordinator.start(partitions, groups.shards(), Brokers.NONE, Clock.systemUTC(), clockwork,
-                            settings)) {
+            try (GroupCoordinator groups = GroupCoordinator.start(
+                            partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
+                    TransactionCoordinator transactions = TransactionCoordinator.start(
+                            partitions, groups.shards(), Brokers.NONE, Clock.systemUTC(), clockwork, settings)) {
                 Producer producer = transactions.init(ID, 60_000, Producer.NONE).producer();
-                Entry entry = transactions.gate().enter(ID, producer.id(), producer.epoch(), List.of(ORDERS), Client.ADDS_BY_WRITING);
+                Entry entry = transactions
+                        .gate()
+                        .enter(ID, producer.id(), producer.epoch(), List.of(ORDERS), Client.ADDS_BY_WRITING);
                 assertThat(entry.errors()).isEqualTo(Map.of(ORDERS, Errors.NONE));
                 PartitionLog transactionLog = log(partitions, transactions.shards());
                 if (hasSuccessors) {

@@ -60,9 +60,13 @@ class RejectedMarkersTest {
         partitions = new MovingPartitions(store);
         CoordinatorSettings settings = CoordinatorSettings.of(Map.of("transaction.state.log.num.partitions", "1"));
         groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
-        transactions = TransactionCoordinator.start(partitions, groups.shards(),
+        transactions = TransactionCoordinator.start(
+                partitions,
+                groups.shards(),
                 (_, _) -> new WriteTxnMarkersResponse(Map.of(producer.id(), Map.of(REMOTE, leader.get()))),
-                Clock.systemUTC(), clockwork, settings);
+                Clock.systemUTC(),
+                clockwork,
+                settings);
         begin();
         transactionLog = store.log(transactions.shards().partition(ID)).orElseThrow();
     }
@@ -150,7 +154,12 @@ class RejectedMarkersTest {
     }
 
     private Ending end(int version) {
-        return transactions.end(ID, producer, true, version,
-                end -> new EndTxnResponse(new EndTxnResponseData().setErrorCode(end.error().code())));
+        return transactions.end(
+                ID,
+                producer,
+                true,
+                version,
+                end -> new EndTxnResponse(
+                        new EndTxnResponseData().setErrorCode(end.error().code())));
     }
 }

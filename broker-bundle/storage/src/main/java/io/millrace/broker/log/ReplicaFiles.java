@@ -1,7 +1,7 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.follow.ReplicaStorage;
 import io.millrace.broker.log.follow.ReplicaRole;
+import io.millrace.broker.log.follow.ReplicaStorage;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -102,7 +102,9 @@ final class ReplicaFiles implements ReplicaStorage {
     @Override
     public OptionalLong damagedFrom() {
         long corrupt = corruptFrom.get();
-        long first = Math.min(corrupt < log.startOffset() ? INTACT : corrupt, manifest.firstLost().orElse(INTACT));
+        long first = Math.min(
+                corrupt < log.startOffset() ? INTACT : corrupt,
+                manifest.firstLost().orElse(INTACT));
         return first == INTACT ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
@@ -125,8 +127,10 @@ final class ReplicaFiles implements ReplicaStorage {
         }
         corrupt(offset, failure);
         return role.commitTracker().hasOtherCompleteReplica()
-                ? new NotLeaderOrFollowerException(log.topicPartition() + ": this replica is damaged at offset " + offset
-                        + ", and another one is about to lead", failure)
+                ? new NotLeaderOrFollowerException(
+                        log.topicPartition() + ": this replica is damaged at offset " + offset
+                                + ", and another one is about to lead",
+                        failure)
                 : failure;
     }
 
@@ -136,8 +140,12 @@ final class ReplicaFiles implements ReplicaStorage {
 
     void corrupt(long offset, Exception cause) {
         if (damagedFrom().isEmpty()) {
-            LOG.error("{}: this replica is damaged at or after offset {}, and will be repaired from another in-sync"
-                    + " replica if there is one: {}", log.topicPartition(), offset, cause.getMessage());
+            LOG.error(
+                    "{}: this replica is damaged at or after offset {}, and will be repaired from another in-sync"
+                            + " replica if there is one: {}",
+                    log.topicPartition(),
+                    offset,
+                    cause.getMessage());
         }
         markDamaged(offset);
     }
@@ -148,7 +156,8 @@ final class ReplicaFiles implements ReplicaStorage {
         int bytes = 0;
         long stamp = log.files().segments().stamp();
         try {
-            for (RecordBatch batch : log.read(offset, maxBytes, log.endOffset(), true).batches()) {
+            for (RecordBatch batch :
+                    log.read(offset, maxBytes, log.endOffset(), true).batches()) {
                 batch.ensureValid();
                 next = batch.nextOffset();
                 bytes += batch.sizeInBytes();
@@ -173,15 +182,20 @@ final class ReplicaFiles implements ReplicaStorage {
         Segments segments = log.files().segments();
         // The leader may have compacted away a tombstone after the damage, for a key that this log has before it.
         Segment first = log.config().compacted() ? segments.first() : segments.holding(damaged);
-        boolean missing = manifest.firstLost().equals(OptionalLong.of(damaged)) && !log.config().compacted();
+        boolean missing = manifest.firstLost().equals(OptionalLong.of(damaged))
+                && !log.config().compacted();
         long offset = first == null || missing ? damaged : Math.min(damaged, first.baseOffset());
         long end = log.endOffset();
         keep(offset, SegmentCopies.REPAIRING);
         repairingUntil = end;
         log.truncateTo(offset);
         corruptFrom.set(INTACT);
-        LOG.warn("{}: copying offsets {} to {} again from the leader; until then the old segments are kept as *{}",
-                log.topicPartition(), offset, end - 1, SegmentCopies.REPAIRING);
+        LOG.warn(
+                "{}: copying offsets {} to {} again from the leader; until then the old segments are kept as *{}",
+                log.topicPartition(),
+                offset,
+                end - 1,
+                SegmentCopies.REPAIRING);
     }
 
     @Override
@@ -217,7 +231,8 @@ final class ReplicaFiles implements ReplicaStorage {
             return SegmentCopies.keep(log.files().folder(), log.files().segments(), offset, suffix);
         } catch (IOException e) {
             throw new KafkaStorageException(
-                    log.topicPartition() + ": cannot keep a copy of the records from offset " + offset + " on: " + e, e);
+                    log.topicPartition() + ": cannot keep a copy of the records from offset " + offset + " on: " + e,
+                    e);
         } finally {
             log.files().renaming().unlock();
         }

@@ -22,7 +22,8 @@ final class SegmentCopies {
     private SegmentCopies() {}
 
     /** Durable on return. Whole segments are hard-linked, so that they take no extra space. */
-    static List<Path> keep(PartitionFolder directory, Segments segments, long offset, String suffix) throws IOException {
+    static List<Path> keep(PartitionFolder directory, Segments segments, long offset, String suffix)
+            throws IOException {
         List<Path> copies = new ArrayList<>();
         for (Segment segment : segments.from(offset)) {
             if (Files.notExists(segment.logFile()) || segment.bytes() == 0) {

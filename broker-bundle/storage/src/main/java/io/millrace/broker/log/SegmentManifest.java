@@ -51,8 +51,11 @@ final class SegmentManifest {
             if (exists && Files.size(segment) == expected) {
                 intact++;
             } else {
-                LOG.error("{} {}: this replica lacks records from offset {} on", segment,
-                        exists ? "does not have the size that it was written with" : "is missing", base);
+                LOG.error(
+                        "{} {}: this replica lacks records from offset {} on",
+                        segment,
+                        exists ? "does not have the size that it was written with" : "is missing",
+                        base);
                 lost.put(base, expected);
             }
         }
@@ -143,7 +146,9 @@ final class SegmentManifest {
     }
 
     private void write(TreeMap<Long, Long> sizes) throws IOException {
-        List<String> lines = sizes.entrySet().stream().map(size -> size.getKey() + " " + size.getValue()).toList();
+        List<String> lines = sizes.entrySet().stream()
+                .map(size -> size.getKey() + " " + size.getValue())
+                .toList();
         DurableFile.replace(file(), CheckpointLines.writeSummed(lines, FIELDS));
     }
 

@@ -34,6 +34,7 @@ class FollowerLogTest {
 
     @TempDir
     private Path directory;
+
     private CompactedStore leaderStore;
     private PartitionLog leader;
     private LogStore store;
@@ -53,7 +54,11 @@ class FollowerLogTest {
 
     /** Uses one large segment, so that the gaps from compaction are in the active segment. */
     private PartitionLog follower() {
-        return store.create(CompactedStore.TABLE, CompactedStore.ID, LogConfig.of(Map.of("cleanup.policy", "compact", "index.interval.bytes", "100")), 0);
+        return store.create(
+                CompactedStore.TABLE,
+                CompactedStore.ID,
+                LogConfig.of(Map.of("cleanup.policy", "compact", "index.interval.bytes", "100")),
+                0);
     }
 
     /** Creates a log without compaction, for either side. */
@@ -106,7 +111,8 @@ class FollowerLogTest {
         assertThat(kills).isGreaterThan(10);
         assertThat(bytes(follower)).isEqualTo(bytes(leader));
         assertThat(CompactedStore.records(follower)).isEqualTo(CompactedStore.records(leader));
-        assertThat(follower.abortedTransactions(0, follower.endOffset())).isEqualTo(leader.abortedTransactions(0, leader.endOffset()));
+        assertThat(follower.abortedTransactions(0, follower.endOffset()))
+                .isEqualTo(leader.abortedTransactions(0, leader.endOffset()));
     }
 
     /** For example a partition directory from a Kafka cluster, or a backup. */
@@ -162,7 +168,14 @@ class FollowerLogTest {
         origin.append(Batches.at(1000, "of epoch 3", "too"), Origin.CLIENT, 3, false);
         origin.append(Batches.at(2000, "x".repeat(5000)), Origin.CLIENT, 3, false);
         origin.append(Batches.at(500, "of epoch 7"), Origin.CLIENT, 7, false);
-        PartitionLog follower = plain(store, "max.message.bytes", "100", "message.timestamp.type", "LogAppendTime", "compression.type", "lz4");
+        PartitionLog follower = plain(
+                store,
+                "max.message.bytes",
+                "100",
+                "message.timestamp.type",
+                "LogAppendTime",
+                "compression.type",
+                "lz4");
         follower.appendAsReplica(fetch(origin, 0, 1 << 20), false);
         assertThat(bytes(follower)).isEqualTo(bytes(origin));
         assertThat(follower.segments()).isEqualTo(3);
@@ -179,10 +192,14 @@ class FollowerLogTest {
         }
         PartitionLog follower = plain(store);
         follower.appendAsReplica(fetch(origin, 0, 1 << 20), false);
-        assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 1, 1 << 20), false)).isInstanceOf(InvalidRecordException.class).hasMessageContaining("from 3 on");
+        assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 1, 1 << 20), false))
+                .isInstanceOf(InvalidRecordException.class)
+                .hasMessageContaining("from 3 on");
         follower.lead(5);
         origin.append(Batches.of("3"), Origin.CLIENT, 4, false);
-        assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 3, 1 << 20), false)).isInstanceOf(InvalidRecordException.class).hasMessageContaining("must be truncated");
+        assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 3, 1 << 20), false))
+                .isInstanceOf(InvalidRecordException.class)
+                .hasMessageContaining("must be truncated");
         assertThat(follower.truncateTo(3)).isEqualTo(3);
         MemoryRecords damaged = fetch(origin, 3, 1 << 20);
         damaged.buffer().put(damaged.sizeInBytes() - 1, (byte) 'x');

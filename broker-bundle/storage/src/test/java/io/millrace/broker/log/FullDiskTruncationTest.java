@@ -18,13 +18,16 @@ class FullDiskTruncationTest {
 
     @Test
     void aLogStaysOnlineOnAFullDiskAndIsTruncatedOnceThereIsSpace() throws Exception {
-        try (TinyDisk disk = TinyDisk.mount(directory, 40 << 20); LogStore store = LogFixture.open(directory.resolve("store"))) {
+        try (TinyDisk disk = TinyDisk.mount(directory, 40 << 20);
+                LogStore store = LogFixture.open(directory.resolve("store"))) {
             PartitionLog log = store.create(LogFixture.PARTITION, LogFixture.ID, LogFixture.config(), 0);
             for (String value : List.of("0", "1", "2")) {
                 log.append(Batches.of(value), Origin.CLIENT, 0, true);
             }
             Path filler = disk.fill(0);
-            assertThatThrownBy(() -> log.truncateTo(1)).isInstanceOf(KafkaStorageException.class).hasMessageContaining("is full");
+            assertThatThrownBy(() -> log.truncateTo(1))
+                    .isInstanceOf(KafkaStorageException.class)
+                    .hasMessageContaining("is full");
             assertThat(Batches.values(log)).containsExactly("0", "1", "2");
             Files.delete(filler);
             assertThat(log.truncateTo(1)).isEqualTo(1);

@@ -28,6 +28,7 @@ class LogTruncationTest {
 
     @TempDir
     private Path directory;
+
     private LogStore store;
     private SegmentedLog log;
 
@@ -71,7 +72,9 @@ class LogTruncationTest {
             }
             assertThat(log.segments()).isGreaterThan(3);
             assertThat(log.truncateTo(offset)).isEqualTo(offset);
-            assertThat(log.flush().durableOffset()).isEqualTo(log.highWatermark()).isEqualTo(offset);
+            assertThat(log.flush().durableOffset())
+                    .isEqualTo(log.highWatermark())
+                    .isEqualTo(offset);
             append(1, "new");
             List<String> values = Batches.values(log);
             assertThat(values).hasSize(offset + 1).endsWith("new");
@@ -91,9 +94,17 @@ class LogTruncationTest {
     @Test
     void aLogCanRestartBelowAndAboveItsOffsets() {
         append(3, "0", "1", "2");
-        log.append(Batches.transactional(9, 0, "open"), Origin.CLIENT, 3, false, log.producers().verify(9, (short) 0, 0, false));
+        log.append(
+                Batches.transactional(9, 0, "open"),
+                Origin.CLIENT,
+                3,
+                false,
+                log.producers().verify(9, (short) 0, 0, false));
         log.restartAt(5_000_000_000L);
-        assertThat(log.startOffset()).isEqualTo(log.endOffset()).isEqualTo(log.lastStableOffset()).isEqualTo(5_000_000_000L);
+        assertThat(log.startOffset())
+                .isEqualTo(log.endOffset())
+                .isEqualTo(log.lastStableOffset())
+                .isEqualTo(5_000_000_000L);
         assertThat(log.leaderEpoch()).isEqualTo(-1);
         append(4, "there");
         assertThat(log.lastStableOffset()).isEqualTo(5_000_000_001L);
@@ -133,8 +144,10 @@ class LogTruncationTest {
     void awaitingATruncatedOffsetFailsAtOnce() {
         append(0, "0", "1");
         log.truncateTo(0);
-        assertThatThrownBy(() -> log.awaitDurable(2)).isInstanceOf(NotLeaderOrFollowerException.class).hasMessageContaining("orders-3");
-        assertThat(log.whenDurable(2, () -> { })).isFalse();
+        assertThatThrownBy(() -> log.awaitDurable(2))
+                .isInstanceOf(NotLeaderOrFollowerException.class)
+                .hasMessageContaining("orders-3");
+        assertThat(log.whenDurable(2, () -> {})).isFalse();
     }
 
     /** A retry must not be answered with the offsets of a batch that was truncated. */
@@ -148,9 +161,13 @@ class LogTruncationTest {
         Appended retry = log.append(Batches.idempotent(7, 0, 3, "value 3"), Origin.CLIENT, 1, false);
         assertThat(retry.duplicate()).isFalse();
         assertThat(retry.firstOffset()).isEqualTo(3);
-        assertThat(log.append(Batches.idempotent(7, 0, 2, "value 2"), Origin.CLIENT, 1, false).duplicate()).isTrue();
+        assertThat(log.append(Batches.idempotent(7, 0, 2, "value 2"), Origin.CLIENT, 1, false)
+                        .duplicate())
+                .isTrue();
         assertThat(Batches.values(reopen())).containsExactly("value 0", "value 1", "value 2", "value 3");
-        assertThat(log.append(Batches.idempotent(7, 0, 4, "value 4"), Origin.CLIENT, 1, false).duplicate()).isFalse();
+        assertThat(log.append(Batches.idempotent(7, 0, 4, "value 4"), Origin.CLIENT, 1, false)
+                        .duplicate())
+                .isFalse();
     }
 
     /** Once the log has grown back, a producer snapshot from before the truncation would look valid. */
@@ -165,15 +182,28 @@ class LogTruncationTest {
         log.dir().checkpoint().run();
         try (LogStore started = LogFixture.open(copy("killed"))) {
             PartitionLog recovered = started.log(LogFixture.PARTITION).orElseThrow();
-            assertThat(recovered.append(Batches.idempotent(7, 0, 3, "value 3"), Origin.CLIENT, 1, false).duplicate()).isFalse();
+            assertThat(recovered
+                            .append(Batches.idempotent(7, 0, 3, "value 3"), Origin.CLIENT, 1, false)
+                            .duplicate())
+                    .isFalse();
         }
     }
 
     @Test
     void transactionStateIsRestoredToTheTruncationOffset() {
-        log.append(Batches.transactional(9, 0, "aborted"), Origin.CLIENT, 0, false, log.producers().verify(9, (short) 0, 0, false));
+        log.append(
+                Batches.transactional(9, 0, "aborted"),
+                Origin.CLIENT,
+                0,
+                false,
+                log.producers().verify(9, (short) 0, 0, false));
         log.append(Batches.marker(9, ControlRecordType.ABORT), Origin.COORDINATOR, 0, false);
-        log.append(Batches.transactional(9, 1, "open"), Origin.CLIENT, 0, false, log.producers().verify(9, (short) 0, 1, false));
+        log.append(
+                Batches.transactional(9, 1, "open"),
+                Origin.CLIENT,
+                0,
+                false,
+                log.producers().verify(9, (short) 0, 1, false));
         log.append(Batches.marker(9, ControlRecordType.ABORT), Origin.COORDINATOR, 0, false);
         assertThat(log.abortedTransactions(0, 4)).hasSize(2);
         log.truncateTo(3);
@@ -237,7 +267,8 @@ class LogTruncationTest {
         log.truncateTo(1);
         move(first);
         try (LogStore started = LogFixture.open(copy("killed").resolve(first.getFileName()))) {
-            assertThat(started.log(LogFixture.PARTITION).orElseThrow().endOffset()).isEqualTo(1);
+            assertThat(started.log(LogFixture.PARTITION).orElseThrow().endOffset())
+                    .isEqualTo(1);
         }
     }
 
@@ -257,13 +288,15 @@ class LogTruncationTest {
         long end = log.endOffset();
         log.flush().announceCut(end - 1);
         log.awaitDurable(end);
-        assertThat(JournalContent.read(directory.resolve("store")).of(LogFixture.ID, LogFixture.PARTITION.partition())).isNotEmpty()
+        assertThat(JournalContent.read(directory.resolve("store")).of(LogFixture.ID, LogFixture.PARTITION.partition()))
+                .isNotEmpty()
                 .allSatisfy(range -> assertThat(range.endOffset()).isLessThan(end));
     }
 
     private static List<Path> journal(Path where) throws IOException {
         try (var files = Files.list(where)) {
-            return files.filter(file -> file.getFileName().toString().startsWith("journal-")).toList();
+            return files.filter(file -> file.getFileName().toString().startsWith("journal-"))
+                    .toList();
         }
     }
 

@@ -30,7 +30,9 @@ final class PowerLoss {
         boolean lost = false;
         List<Path> segments;
         try (var files = Files.list(copy)) {
-            segments = files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
+            segments = files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList();
         }
         for (Path segment : segments) {
             int from = -1;

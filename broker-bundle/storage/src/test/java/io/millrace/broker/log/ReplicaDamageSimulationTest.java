@@ -93,7 +93,9 @@ class ReplicaDamageSimulationTest {
             assertThat(LogFixture.values(log)).as(description).containsAllEntriesOf(values);
         }
         try (LogStore store = LogFixture.open(directory)) {
-            assertThat(store.lostPartitions()).as("after the repair, " + description).isEmpty();
+            assertThat(store.lostPartitions())
+                    .as("after the repair, " + description)
+                    .isEmpty();
         }
     }
 
@@ -134,7 +136,10 @@ class ReplicaDamageSimulationTest {
     private static void damage(Damage damage, Path log, SplittableRandom random) throws IOException {
         List<Path> segments;
         try (Stream<Path> files = Files.list(log)) {
-            segments = files.filter(file -> file.toString().endsWith(".log") && file.toFile().length() > 0).sorted().toList();
+            segments = files.filter(file ->
+                            file.toString().endsWith(".log") && file.toFile().length() > 0)
+                    .sorted()
+                    .toList();
         }
         Path segment = segments.get(random.nextInt(segments.size()));
         switch (damage) {

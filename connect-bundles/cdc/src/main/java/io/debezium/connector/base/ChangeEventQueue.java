@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,6 +28,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     private static final long COMPANY_NANOS = 1_000_000;
     /** Minimum duration of an empty poll. The caller would only poll again. */
     private static final Duration SHORTEST_POLL = Duration.ofMillis(50);
+
     private static final int NOBODY_WAITS = Integer.MAX_VALUE;
 
     private final long pollNanos;
@@ -48,12 +48,14 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     private long bytes;
     /** The number of events at which the polling thread must be woken. */
     private int awaited = NOBODY_WAITS;
+
     private int blocked;
     private long takenNanos = System.nanoTime() - COMPANY_NANOS;
     private RuntimeException failure;
 
     private ChangeEventQueue(Builder<T> builder) {
-        pollNanos = (builder.pollInterval.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : builder.pollInterval).toNanos();
+        pollNanos =
+                (builder.pollInterval.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : builder.pollInterval).toNanos();
         batch = builder.maxBatchSize;
         capacity = builder.maxQueueSize;
         capacityInBytes = builder.maxQueueSizeInBytes;
@@ -111,7 +113,8 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
         public ChangeEventQueue<T> build() {
             if (queueProvider == null) {
                 queueProvider = new DefaultQueueProvider<>();
-                queueProvider.configure(Map.of(CommonConnectorConfig.MAX_QUEUE_SIZE.name(), Integer.toString(maxQueueSize)));
+                queueProvider.configure(
+                        Map.of(CommonConnectorConfig.MAX_QUEUE_SIZE.name(), Integer.toString(maxQueueSize)));
             }
             return new ChangeEventQueue<>(this);
         }

@@ -27,31 +27,62 @@ import java.util.Optional;
  * Creates a task's change event sources. Replaces Debezium's class of this name (a bundle's own classes take precedence
  * over those of its embedded jars), because there is no other way to give incremental snapshots a {@link ChunkSchema}.
  */
-public record PostgresChangeEventSourceFactory(PostgresConnectorConfig config, SnapshotterService snapshots,
-        MainConnectionProvidingConnectionFactory<PostgresConnection> connections, ErrorHandler errors, PostgresEventDispatcher<TableId> dispatcher, Clock clock,
-        PostgresSchema streamed, PostgresTaskContext task, ReplicationConnection replication, SlotCreationResult newSlot, SlotState slot)
+public record PostgresChangeEventSourceFactory(
+        PostgresConnectorConfig config,
+        SnapshotterService snapshots,
+        MainConnectionProvidingConnectionFactory<PostgresConnection> connections,
+        ErrorHandler errors,
+        PostgresEventDispatcher<TableId> dispatcher,
+        Clock clock,
+        PostgresSchema streamed,
+        PostgresTaskContext task,
+        ReplicationConnection replication,
+        SlotCreationResult newSlot,
+        SlotState slot)
         implements ChangeEventSourceFactory<PostgresPartition, PostgresOffsetContext> {
 
     @Override
-    public SnapshotChangeEventSource<PostgresPartition, PostgresOffsetContext> getSnapshotChangeEventSource(SnapshotProgressListener<PostgresPartition> progress,
+    public SnapshotChangeEventSource<PostgresPartition, PostgresOffsetContext> getSnapshotChangeEventSource(
+            SnapshotProgressListener<PostgresPartition> progress,
             NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
-        return new PostgresSnapshotChangeEventSource(config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notifications);
+        return new PostgresSnapshotChangeEventSource(
+                config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notifications);
     }
 
     @Override
     public StreamingChangeEventSource<PostgresPartition, PostgresOffsetContext> getStreamingChangeEventSource() {
-        return new PostgresStreamingChangeEventSource(config, snapshots, connections.mainConnection(), dispatcher, errors, clock, streamed, task, replication);
+        return new PostgresStreamingChangeEventSource(
+                config,
+                snapshots,
+                connections.mainConnection(),
+                dispatcher,
+                errors,
+                clock,
+                streamed,
+                task,
+                replication);
     }
 
     @Override
-    public Optional<IncrementalSnapshotChangeEventSource<PostgresPartition, ? extends DataCollectionId>> getIncrementalSnapshotChangeEventSource(
-            PostgresOffsetContext offset, SnapshotProgressListener<PostgresPartition> progress, DataChangeEventListener<PostgresPartition> listener,
-            NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
+    public Optional<IncrementalSnapshotChangeEventSource<PostgresPartition, ? extends DataCollectionId>>
+            getIncrementalSnapshotChangeEventSource(
+                    PostgresOffsetContext offset,
+                    SnapshotProgressListener<PostgresPartition> progress,
+                    DataChangeEventListener<PostgresPartition> listener,
+                    NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
         boolean readOnly = config.isReadOnlyConnection();
         if (!readOnly && config.getSignalingDataCollectionIds().isEmpty()) {
             return Optional.empty();
         }
-        Chunks chunks = new Chunks(config, new ChunkSchema(task, config, streamed, connections.mainConnection()), dispatcher, listener, errors);
-        return Optional.of(readOnly ? new ReadOnlySnapshot(chunks, clock, progress, notifications) : new SignalledSnapshot(chunks, clock, progress, notifications));
+        Chunks chunks = new Chunks(
+                config,
+                new ChunkSchema(task, config, streamed, connections.mainConnection()),
+                dispatcher,
+                listener,
+                errors);
+        return Optional.of(
+                readOnly
+                        ? new ReadOnlySnapshot(chunks, clock, progress, notifications)
+                        : new SignalledSnapshot(chunks, clock, progress, notifications));
     }
 }

@@ -30,21 +30,49 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
      *
      * @param plain whether it describes a streamed change without a replication origin or xmin
      */
-    private record Cached(SourceInfo info, Lsn lsn, Instant timestamp, Long transaction, String schema, String table, SnapshotRecord snapshot, boolean plain, Struct struct) {
+    private record Cached(
+            SourceInfo info,
+            Lsn lsn,
+            Instant timestamp,
+            Long transaction,
+            String schema,
+            String table,
+            SnapshotRecord snapshot,
+            boolean plain,
+            Struct struct) {
 
         boolean matches(SourceInfo source) {
-            return info == source && lsn == source.lsn() && timestamp == source.timestamp() && Objects.equals(transaction, source.txId()) && schema == source.schemaName()
-                    && table == source.tableName() && snapshot == source.snapshot() && timestamp != null;
+            return info == source
+                    && lsn == source.lsn()
+                    && timestamp == source.timestamp()
+                    && Objects.equals(transaction, source.txId())
+                    && schema == source.schemaName()
+                    && table == source.tableName()
+                    && snapshot == source.snapshot()
+                    && timestamp != null;
         }
 
         /** The server sends a transaction's timestamp once, so its changes share one object. */
         boolean isSameTransaction(SourceInfo source) {
-            return info == source && lsn != null && source.lsn() != null && timestamp == source.timestamp() && timestamp != null && transaction != null && transaction.equals(source.txId())
-                    && schema.equals(source.schemaName()) && table.equals(source.tableName()) && snapshot == source.snapshot() && isPlain(source) && plain;
+            return info == source
+                    && lsn != null
+                    && source.lsn() != null
+                    && timestamp == source.timestamp()
+                    && timestamp != null
+                    && transaction != null
+                    && transaction.equals(source.txId())
+                    && schema.equals(source.schemaName())
+                    && table.equals(source.tableName())
+                    && snapshot == source.snapshot()
+                    && isPlain(source)
+                    && plain;
         }
 
         static boolean isPlain(SourceInfo source) {
-            return source.xmin() == null && source.originName() == null && source.originLsn() == null && source.snapshot() == SnapshotRecord.FALSE;
+            return source.xmin() == null
+                    && source.originName() == null
+                    && source.originLsn() == null
+                    && source.snapshot() == SnapshotRecord.FALSE;
         }
     }
 
@@ -73,8 +101,19 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
     public Struct struct(SourceInfo source) {
         Cached cached = latest;
         if (cached == null || !cached.matches(source)) {
-            Struct struct = cached != null && cached.isSameTransaction(source) ? next(cached.struct, source.lsn()) : UncheckedStruct.copyOf(super.struct(source));
-            cached = new Cached(source, source.lsn(), source.timestamp(), source.txId(), source.schemaName(), source.tableName(), source.snapshot(), Cached.isPlain(source), struct);
+            Struct struct = cached != null && cached.isSameTransaction(source)
+                    ? next(cached.struct, source.lsn())
+                    : UncheckedStruct.copyOf(super.struct(source));
+            cached = new Cached(
+                    source,
+                    source.lsn(),
+                    source.timestamp(),
+                    source.txId(),
+                    source.schemaName(),
+                    source.tableName(),
+                    source.snapshot(),
+                    Cached.isPlain(source),
+                    struct);
             latest = cached;
         }
         return cached.struct;
@@ -84,7 +123,10 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
     private static Struct next(Struct previous, Lsn lsn) {
         String sequence = previous.getString(SourceInfo.SEQUENCE_KEY);
         // The first element is the commit LSN of the previous transaction.
-        return UncheckedStruct.copyOf(previous).set(SourceInfo.LSN_KEY, lsn.asLong()).set(SourceInfo.SEQUENCE_KEY,
-                sequence.substring(0, sequence.indexOf(',') + 1) + '"' + lsn.asLong() + "\"]");
+        return UncheckedStruct.copyOf(previous)
+                .set(SourceInfo.LSN_KEY, lsn.asLong())
+                .set(
+                        SourceInfo.SEQUENCE_KEY,
+                        sequence.substring(0, sequence.indexOf(',') + 1) + '"' + lsn.asLong() + "\"]");
     }
 }

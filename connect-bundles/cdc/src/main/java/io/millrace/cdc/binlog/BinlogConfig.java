@@ -23,17 +23,32 @@ import org.apache.kafka.common.config.ConfigException;
  * @param debezium Debezium's settings
  * @param hidesHeartbeats whether heartbeats go to no topic, because the user configured none
  */
-record BinlogConfig(BinlogUrl url, String connector, List<String> tables, Map<String, String> debezium, boolean hidesHeartbeats) {
+record BinlogConfig(
+        BinlogUrl url, String connector, List<String> tables, Map<String, String> debezium, boolean hidesHeartbeats) {
 
     static final String URL = "database.url";
     static final String TABLES = "tables";
     static final String CHANGES = "server.changes";
 
     static final ConfigDef DEFINITION = new ConfigDef()
-            .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Server to capture: mariadb://user:password@host:port/database, or mysql://...")
-            .define(TABLES, Type.STRING, null, Importance.HIGH, "Tables to capture, comma-separated, as database.table; empty captures all")
+            .define(
+                    URL,
+                    Type.STRING,
+                    ConfigDef.NO_DEFAULT_VALUE,
+                    Importance.HIGH,
+                    "Server to capture: mariadb://user:password@host:port/database, or mysql://...")
+            .define(
+                    TABLES,
+                    Type.STRING,
+                    null,
+                    Importance.HIGH,
+                    "Tables to capture, comma-separated, as database.table; empty captures all")
             .define(TableTopics.ESCAPE, Type.BOOLEAN, false, Importance.MEDIUM, TableTopics.ESCAPE_DOC)
-            .define(CHANGES, Type.STRING, "", Importance.LOW,
+            .define(
+                    CHANGES,
+                    Type.STRING,
+                    "",
+                    Importance.LOW,
                     "Read-only. Validation returns the connector's effects on the server here, one per line");
 
     private static final String HISTORY = "schema.history.internal.kafka.";
@@ -45,6 +60,7 @@ record BinlogConfig(BinlogUrl url, String connector, List<String> tables, Map<St
     private static final Pattern NAME = Pattern.compile("[^.\\\\^*+?()\\[\\]{}|]+(\\.[^.\\\\^*+?()\\[\\]{}|]+)?");
     /** Higher than the server ids that operators usually assign. */
     private static final long FIRST_SERVER_ID = 1L << 30;
+
     private static final long SERVER_IDS = 1L << 30;
 
     /** @throws ConfigException naming the invalid setting */
@@ -55,13 +71,24 @@ record BinlogConfig(BinlogUrl url, String connector, List<String> tables, Map<St
         }
         BinlogUrl address = BinlogUrl.parse(url);
         String connector = settings.getOrDefault("name", "capture");
-        List<String> tables = Arrays.stream(settings.getOrDefault(TABLES, "").split(",")).map(table -> table.strip().replace("`", "")).filter(table -> !table.isEmpty())
-                .map(table -> isName(table) && table.indexOf('.') < 0 && !address.database().isEmpty() ? address.database() + "." + table : table).toList();
+        List<String> tables = Arrays.stream(settings.getOrDefault(TABLES, "").split(","))
+                .map(table -> table.strip().replace("`", ""))
+                .filter(table -> !table.isEmpty())
+                .map(table -> isName(table)
+                                && table.indexOf('.') < 0
+                                && !address.database().isEmpty()
+                        ? address.database() + "." + table
+                        : table)
+                .toList();
         Map<String, String> debezium = defaults(address, connector, settings.containsKey(SIGNAL_TABLE));
         debezium.putAll(address.options());
         if (!tables.isEmpty()) {
-            debezium.put("table.include.list", tables.stream().map(table -> isName(table) ? table.replace(".", "\\.").replace("$", "\\$") : table)
-                    .collect(Collectors.joining(",")));
+            debezium.put(
+                    "table.include.list",
+                    tables.stream()
+                            .map(table ->
+                                    isName(table) ? table.replace(".", "\\.").replace("$", "\\$") : table)
+                            .collect(Collectors.joining(",")));
         } else if (!address.database().isEmpty()) {
             debezium.put("database.include.list", Pattern.quote(address.database()));
         }
@@ -79,11 +106,17 @@ record BinlogConfig(BinlogUrl url, String connector, List<String> tables, Map<St
         TableTopics.configure(settings, debezium);
         addHooks(debezium);
         if (!settings.containsKey(HISTORY + "bootstrap.servers")) {
-            Cluster.clientSettings(connector).forEach((key, value) -> List.of("producer.", "consumer.")
-                    .forEach(client -> debezium.putIfAbsent("schema.history.internal." + client + key, value)));
+            Cluster.clientSettings(connector)
+                    .forEach((key, value) -> List.of("producer.", "consumer.")
+                            .forEach(client -> debezium.putIfAbsent("schema.history.internal." + client + key, value)));
         }
         debezium.put("connector.class", address.kind().connectorClass());
-        return new BinlogConfig(address, connector, tables, debezium, settings.keySet().stream().noneMatch(key -> key.contains("heartbeat")));
+        return new BinlogConfig(
+                address,
+                connector,
+                tables,
+                debezium,
+                settings.keySet().stream().noneMatch(key -> key.contains("heartbeat")));
     }
 
     private static void addHooks(Map<String, String> debezium) {
@@ -143,7 +176,8 @@ record BinlogConfig(BinlogUrl url, String connector, List<String> tables, Map<St
 
     /** Returns the topic in which Debezium stores the table definitions for each binlog position. */
     static String historyTopic(String connector) {
-        return "schema-history." + connector.replaceAll("[^A-Za-z0-9._-]", "_") + "." + Long.toHexString(serverId("", connector));
+        return "schema-history." + connector.replaceAll("[^A-Za-z0-9._-]", "_") + "."
+                + Long.toHexString(serverId("", connector));
     }
 
     /** Whether the history topic has the generated name, so that it belongs to this connector alone. */

@@ -24,13 +24,29 @@ record BinlogPosition(Map<String, Object> offset) {
      * incomplete at that point and streaming cannot resume from it, so a restart must start from scratch.
      */
     static List<SourceRecord> withoutInitialSchemaOffsets(List<SourceRecord> records) {
-        return records.stream().noneMatch(BinlogPosition::isInitialSchemaRecord) ? records : records.stream().map(record -> !isInitialSchemaRecord(record) ? record
-                : new SourceRecord(record.sourcePartition(), null, record.topic(), record.kafkaPartition(), record.keySchema(), record.key(), record.valueSchema(), record.value(),
-                record.timestamp(), record.headers())).toList();
+        return records.stream().noneMatch(BinlogPosition::isInitialSchemaRecord)
+                ? records
+                : records.stream()
+                        .map(record -> !isInitialSchemaRecord(record)
+                                ? record
+                                : new SourceRecord(
+                                        record.sourcePartition(),
+                                        null,
+                                        record.topic(),
+                                        record.kafkaPartition(),
+                                        record.keySchema(),
+                                        record.key(),
+                                        record.valueSchema(),
+                                        record.value(),
+                                        record.timestamp(),
+                                        record.headers()))
+                        .toList();
     }
 
     private static boolean isInitialSchemaRecord(SourceRecord record) {
-        return record.valueSchema() != null && String.valueOf(record.valueSchema().name()).endsWith(".SchemaChangeValue") && of(record).isInterrupted();
+        return record.valueSchema() != null
+                && String.valueOf(record.valueSchema().name()).endsWith(".SchemaChangeValue")
+                && of(record).isInterrupted();
     }
 
     boolean isEmpty() {

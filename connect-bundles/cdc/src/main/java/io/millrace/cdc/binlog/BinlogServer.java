@@ -30,12 +30,23 @@ import org.apache.kafka.connect.errors.RetriableException;
  * @param captured the tables that the connector selects
  * @param gaps warnings about changes to the captured tables that the binlog does not contain
  */
-record BinlogServer(ServerKind kind, Map<String, String> variables, List<String> grants, String account, List<String> tables, List<Name> captured, List<String> gaps) {
+record BinlogServer(
+        ServerKind kind,
+        Map<String, String> variables,
+        List<String> grants,
+        String account,
+        List<String> tables,
+        List<Name> captured,
+        List<String> gaps) {
 
-    private static final String VARIABLES = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_expire_logs_seconds',"
-            + " 'expire_logs_days', 'log_bin_compress', 'binlog_row_value_options', 'gtid_mode')";
-    private static final String TABLES = "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')"
-            + " AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys') ORDER BY 1, 2";
+    private static final String VARIABLES =
+            "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image',"
+                + " 'binlog_expire_logs_seconds', 'expire_logs_days', 'log_bin_compress', 'binlog_row_value_options',"
+                + " 'gtid_mode')";
+    private static final String TABLES =
+            "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM"
+                + " VERSIONED') AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')"
+                + " ORDER BY 1, 2";
 
     /** Maps Debezium's settings to the drivers' properties. */
     private static final Map<String, List<String>> STORES = Map.of(
@@ -48,11 +59,28 @@ record BinlogServer(ServerKind kind, Map<String, String> variables, List<String>
     static BinlogServer query(DebeziumPlugin plugin, BinlogConfig config) {
         return query(plugin, config, connection -> {
             Map<String, String> variables = new HashMap<>();
-            rows(connection, VARIABLES, 2).forEach(row -> variables.put(row.get(0).toLowerCase(Locale.ROOT), row.get(1)));
-            List<Name> all = rows(connection, TABLES, 2).stream().map(row -> new Name(row.get(0), row.get(1))).toList();
-            List<Name> captured = all.stream().filter(new CapturedTables(config.debezium())::contains).toList();
-            return new BinlogServer(plugin.kind(), variables, column(connection, "SHOW GRANTS"), column(connection, "SELECT current_user()").getFirst(),
-                    all.stream().map(Name::toString).toList(), captured, LogGaps.of(connection, Set.copyOf(captured), !config.debezium().getOrDefault("snapshot.max.threads", "1").strip().equals("1")));
+            rows(connection, VARIABLES, 2)
+                    .forEach(row -> variables.put(row.get(0).toLowerCase(Locale.ROOT), row.get(1)));
+            List<Name> all = rows(connection, TABLES, 2).stream()
+                    .map(row -> new Name(row.get(0), row.get(1)))
+                    .toList();
+            List<Name> captured = all.stream()
+                    .filter(new CapturedTables(config.debezium())::contains)
+                    .toList();
+            return new BinlogServer(
+                    plugin.kind(),
+                    variables,
+                    column(connection, "SHOW GRANTS"),
+                    column(connection, "SELECT current_user()").getFirst(),
+                    all.stream().map(Name::toString).toList(),
+                    captured,
+                    LogGaps.of(
+                            connection,
+                            Set.copyOf(captured),
+                            !config.debezium()
+                                    .getOrDefault("snapshot.max.threads", "1")
+                                    .strip()
+                                    .equals("1")));
         });
     }
 
@@ -73,9 +101,13 @@ record BinlogServer(ServerKind kind, Map<String, String> variables, List<String>
                 connectionProperties.put(key.substring("driver.".length()), value);
             }
         });
-        STORES.forEach((key, properties) -> Optional.ofNullable(config.debezium().get(key)).filter(value -> !value.isBlank())
-                .ifPresent(value -> properties.forEach(property -> connectionProperties.put(property, key.endsWith("store") ? "file:" + value : value))));
-        List.of("allowLoadLocalInfile", "allowUrlInLocalInfile", "allowLocalInfile", "autoDeserialize").forEach(property -> connectionProperties.put(property, "false"));
+        STORES.forEach((key, properties) -> Optional.ofNullable(
+                        config.debezium().get(key))
+                .filter(value -> !value.isBlank())
+                .ifPresent(value -> properties.forEach(property ->
+                        connectionProperties.put(property, key.endsWith("store") ? "file:" + value : value))));
+        List.of("allowLoadLocalInfile", "allowUrlInLocalInfile", "allowLocalInfile", "autoDeserialize")
+                .forEach(property -> connectionProperties.put(property, "false"));
         connectionProperties.remove("queryInterceptors");
         connectionProperties.put("user", config.debezium().getOrDefault("database.user", ""));
         connectionProperties.put("password", config.debezium().getOrDefault("database.password", ""));
@@ -84,10 +116,17 @@ record BinlogServer(ServerKind kind, Map<String, String> variables, List<String>
         if (config.debezium().containsKey("database.ssl.mode")) {
             connectionProperties.put("sslMode", config.debezium().get("database.ssl.mode"));
         }
-        try (var _ = PluginScope.of(plugin.loader()); Connection connection = plugin.driver().connect("jdbc:" + plugin.kind().scheme() + "://" + config.server() + "/", connectionProperties)) {
+        try (var _ = PluginScope.of(plugin.loader());
+                Connection connection = plugin.driver()
+                        .connect(
+                                "jdbc:" + plugin.kind().scheme() + "://" + config.server() + "/",
+                                connectionProperties)) {
             return query.run(connection);
         } catch (SQLException e) {
-            throw new RetriableException("cannot connect to " + plugin.kind() + " at " + config.server() + " as " + connectionProperties.getProperty("user") + ": " + e.getMessage(), e);
+            throw new RetriableException(
+                    "cannot connect to " + plugin.kind() + " at " + config.server() + " as "
+                            + connectionProperties.getProperty("user") + ": " + e.getMessage(),
+                    e);
         }
     }
 
@@ -97,7 +136,8 @@ record BinlogServer(ServerKind kind, Map<String, String> variables, List<String>
 
     static List<List<String>> rows(Connection connection, String query, int columns) throws SQLException {
         List<List<String>> rows = new ArrayList<>();
-        try (Statement statement = connection.createStatement(); ResultSet result = statement.executeQuery(query)) {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(query)) {
             while (result.next()) {
                 List<String> row = new ArrayList<>();
                 for (int column = 1; column <= columns; column++) {
@@ -112,43 +152,66 @@ record BinlogServer(ServerKind kind, Map<String, String> variables, List<String>
     /** @throws ConnectException naming the unmet requirement and its fix */
     void checkPrerequisites(BinlogConfig config) {
         if (!"ON".equalsIgnoreCase(variables.get("log_bin"))) {
-            throw new ConnectException("the server's binary log is disabled; add log_bin=ON under [mysqld] in its configuration and restart it");
+            throw new ConnectException(
+                    "the server's binary log is disabled; add log_bin=ON under [mysqld] in its configuration and"
+                            + " restart it");
         }
         if (!"ROW".equalsIgnoreCase(variables.getOrDefault("binlog_format", "ROW"))) {
-            throw new ConnectException("the binlog contains statements instead of rows (binlog_format=" + variables.get("binlog_format") + "); run SET GLOBAL binlog_format = 'ROW', add"
-                    + " binlog_format=ROW under [mysqld] in the server's configuration, and reconnect the applications");
+            throw new ConnectException(
+                    "the binlog contains statements instead of rows (binlog_format=" + variables.get("binlog_format")
+                            + "); run SET GLOBAL binlog_format = 'ROW', add binlog_format=ROW under [mysqld] in the"
+                            + " server's configuration, and reconnect the applications");
         }
         if (!"FULL".equalsIgnoreCase(variables.getOrDefault("binlog_row_image", "FULL"))) {
-            throw new ConnectException("the binlog does not contain all columns of a row (binlog_row_image=" + variables.get("binlog_row_image")
-                    + "); run SET GLOBAL binlog_row_image = 'FULL', add binlog_row_image=FULL under [mysqld] in the server's configuration, and reconnect the applications");
+            throw new ConnectException("the binlog does not contain all columns of a row (binlog_row_image="
+                    + variables.get("binlog_row_image")
+                    + "); run SET GLOBAL binlog_row_image = 'FULL', add binlog_row_image=FULL under [mysqld]"
+                    + " in the server's configuration, and reconnect the applications");
         }
         if ("ON".equalsIgnoreCase(variables.get("log_bin_compress"))) {
-            throw new ConnectException("the server compresses large rows in its binlog (log_bin_compress=ON), which Debezium cannot read; run SET GLOBAL log_bin_compress = OFF"
-                    + " and remove the setting from its configuration");
+            throw new ConnectException(
+                    "the server compresses large rows in its binlog (log_bin_compress=ON), which Debezium cannot read;"
+                            + " run SET GLOBAL log_bin_compress = OFF and remove the setting from its configuration");
         }
         if (!variables.getOrDefault("binlog_row_value_options", "").isEmpty()) {
-            throw new ConnectException("the server logs only parts of changed JSON values (binlog_row_value_options=" + variables.get("binlog_row_value_options")
-                    + "), which Debezium cannot read; run SET PERSIST binlog_row_value_options = '' and reconnect the applications");
+            throw new ConnectException("the server logs only parts of changed JSON values (binlog_row_value_options="
+                    + variables.get("binlog_row_value_options")
+                    + "), which Debezium cannot read; run SET PERSIST binlog_row_value_options = '' and"
+                    + " reconnect the applications");
         }
         CaptureLink.requireDistinctTopics(config.debezium(), captured);
-        List<String> missing = missingPrivileges(!"none".equalsIgnoreCase(config.debezium().get("snapshot.locking.mode")));
+        List<String> missing =
+                missingPrivileges(!"none".equalsIgnoreCase(config.debezium().get("snapshot.locking.mode")));
         if (!missing.isEmpty()) {
-            throw new ConnectException("user " + account + " lacks " + String.join(" and ", missing) + "; run GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"
+            throw new ConnectException("user " + account + " lacks " + String.join(" and ", missing)
+                    + "; run GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"
                     + account.replace("@", "'@'") + "'");
         }
         for (String table : config.tables()) {
             if (BinlogConfig.isName(table) && tables.stream().noneMatch(table::equalsIgnoreCase)) {
                 String last = table.substring(table.lastIndexOf('.') + 1);
-                throw new ConnectException("table " + table + " does not exist or user " + account + " cannot read it; create it, grant SELECT on it, or remove it from " + BinlogConfig.TABLES
-                        + tables.stream().filter(existing -> existing.toLowerCase(Locale.ROOT).endsWith("." + last.toLowerCase(Locale.ROOT))).findFirst().map(existing -> "; did you mean " + existing + "?").orElse(""));
+                throw new ConnectException("table " + table + " does not exist or user " + account
+                        + " cannot read it; create it, grant SELECT on it, or remove it from " + BinlogConfig.TABLES
+                        + tables.stream()
+                                .filter(existing ->
+                                        existing.toLowerCase(Locale.ROOT).endsWith("." + last.toLowerCase(Locale.ROOT)))
+                                .findFirst()
+                                .map(existing -> "; did you mean " + existing + "?")
+                                .orElse(""));
             }
         }
     }
 
     /** Returns warnings about changes that the connector will miss although it can run. */
     List<String> warnings(BinlogConfig config) {
-        return Stream.concat(config.tables().stream().filter(item -> !BinlogConfig.isName(item) && tables.stream().noneMatch(table -> CapturedTables.matches(item, table)))
-                .map(item -> "the regular expression " + item + " in " + BinlogConfig.TABLES + " matched no table when the task started; it must match database.table"), gaps.stream()).toList();
+        return Stream.concat(
+                        config.tables().stream()
+                                .filter(item -> !BinlogConfig.isName(item)
+                                        && tables.stream().noneMatch(table -> CapturedTables.matches(item, table)))
+                                .map(item -> "the regular expression " + item + " in " + BinlogConfig.TABLES
+                                        + " matched no table when the task started; it must match database.table"),
+                        gaps.stream())
+                .toList();
     }
 
     /** @param locks whether the snapshot takes a lock */
@@ -170,31 +233,45 @@ record BinlogServer(ServerKind kind, Map<String, String> variables, List<String>
     }
 
     private boolean hasPrivilege(String privilege) {
-        return grants.stream().anyMatch(grant -> grant.contains(" ON *.* ") && grant.substring(0, grant.indexOf(" ON ")).matches("GRANT (.*, )?" + privilege + "(,.*)?"));
+        return grants.stream()
+                .anyMatch(grant -> grant.contains(" ON *.* ")
+                        && grant.substring(0, grant.indexOf(" ON ")).matches("GRANT (.*, )?" + privilege + "(,.*)?"));
     }
 
     /** Describes the connector's effects on the server, one sentence each. */
     List<String> changes(BinlogConfig config) {
         List<String> effects = new ArrayList<>();
-        effects.add("nothing is created on the server: the connector reads the binlog like a replica, with server id " + config.debezium().get("database.server.id")
-                + ", which must be unique among the server's replicas");
+        effects.add("nothing is created on the server: the connector reads the binlog like a replica, with server id "
+                + config.debezium().get("database.server.id") + ", which must be unique among the server's replicas");
         if (!"none".equals(config.debezium().get("snapshot.locking.mode"))) {
-            effects.add("the initial snapshot blocks all writers while it reads the table definitions (FLUSH TABLES WITH READ LOCK); "
-                    + "snapshot.locking.mode=none avoids the lock, and is safe if no table is altered during the snapshot");
+            effects.add(
+                    "the initial snapshot blocks all writers while it reads the table definitions (FLUSH TABLES WITH"
+                        + " READ LOCK); snapshot.locking.mode=none avoids the lock, and is safe if no table is altered"
+                        + " during the snapshot");
         }
         Duration retention = retention();
-        effects.add(retention.isZero() ? "the server retains its binlog until it is purged; a connector whose position has been purged needs a new snapshot"
-                : "the server retains its binlog for " + format(retention) + " (binlog_expire_logs_seconds); a connector that is stopped for longer needs a new snapshot");
+        effects.add(
+                retention.isZero()
+                        ? "the server retains its binlog until it is purged; a connector whose position has been"
+                                + " purged needs a new snapshot"
+                        : "the server retains its binlog for " + format(retention)
+                                + " (binlog_expire_logs_seconds); a connector that is stopped for longer needs a new"
+                                + " snapshot");
         return effects;
     }
 
     private Duration retention() {
         long seconds = Long.parseLong(variables.getOrDefault("binlog_expire_logs_seconds", "0"));
-        return seconds > 0 ? Duration.ofSeconds(seconds) : Duration.ofSeconds((long) (Double.parseDouble(variables.getOrDefault("expire_logs_days", "0")) * Duration.ofDays(1).toSeconds()));
+        return seconds > 0
+                ? Duration.ofSeconds(seconds)
+                : Duration.ofSeconds((long) (Double.parseDouble(variables.getOrDefault("expire_logs_days", "0"))
+                        * Duration.ofDays(1).toSeconds()));
     }
 
     private static String format(Duration time) {
-        return time.toDays() > 1 ? time.toDays() + " days" : time.toHours() > 1 ? time.toHours() + " hours" : time.toSeconds() + " seconds";
+        return time.toDays() > 1
+                ? time.toDays() + " days"
+                : time.toHours() > 1 ? time.toHours() + " hours" : time.toSeconds() + " seconds";
     }
 
     /** Returns the variables for the connector's details. */

@@ -37,7 +37,8 @@ public final class BinlogSourceConnector extends SourceConnector {
 
     private static final Logger LOG = LoggerFactory.getLogger(BinlogSourceConnector.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Set<String> SIGNALS = Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
+    private static final Set<String> SIGNALS =
+            Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
     private static final int ADMIN_TIMEOUT_SECONDS = 10;
 
     private Map<String, String> settings = Map.of();
@@ -82,7 +83,11 @@ public final class BinlogSourceConnector extends SourceConnector {
                 DebeziumPlugin plugin = DebeziumPlugin.of(config.url().kind());
                 BinlogServer server = BinlogServer.query(plugin, config);
                 server.checkPrerequisites(config);
-                own.get(BinlogConfig.CHANGES).value(String.join("\n", Stream.concat(server.changes(config).stream(), server.warnings(config).stream()).toList()));
+                own.get(BinlogConfig.CHANGES)
+                        .value(String.join(
+                                "\n",
+                                Stream.concat(server.changes(config).stream(), server.warnings(config).stream())
+                                        .toList()));
                 values.addAll(validateWithDebezium(plugin, config));
             } catch (ConfigException | ConnectException e) {
                 own.get(BinlogConfig.URL).addErrorMessage(e.getMessage());
@@ -93,7 +98,9 @@ public final class BinlogSourceConnector extends SourceConnector {
 
     private static List<ConfigValue> validateWithDebezium(DebeziumPlugin plugin, BinlogConfig config) {
         try (var _ = PluginScope.of(plugin.loader())) {
-            return plugin.newInstance(plugin.kind().connectorClass(), SourceConnector.class).validate(config.debezium()).configValues();
+            return plugin.newInstance(plugin.kind().connectorClass(), SourceConnector.class)
+                    .validate(config.debezium())
+                    .configValues();
         }
     }
 
@@ -109,7 +116,11 @@ public final class BinlogSourceConnector extends SourceConnector {
             try (Admin admin = Admin.create(new HashMap<String, Object>(Cluster.clientSettings(config.connector())))) {
                 admin.deleteTopics(List.of(topic)).all().get(ADMIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                LOG.warn("connector {} was deleted, but its schema history topic {} could not be deleted: {}", config.connector(), topic, e.toString());
+                LOG.warn(
+                        "connector {} was deleted, but its schema history topic {} could not be deleted: {}",
+                        config.connector(),
+                        topic,
+                        e.toString());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -124,9 +135,16 @@ public final class BinlogSourceConnector extends SourceConnector {
         details.put("database", config.server());
         details.put("task", BinlogSourceTask.find(config.connector()).isPresent() ? "runs" : "does not run");
         try {
-            BinlogServer server = BinlogServer.query(DebeziumPlugin.of(config.url().kind()), config);
-            details.put("tables", config.tables().isEmpty() ? server.tables().stream().filter(table -> config.url().database().isEmpty()
-                    || table.startsWith(config.url().database() + ".")).toList() : config.tables());
+            BinlogServer server =
+                    BinlogServer.query(DebeziumPlugin.of(config.url().kind()), config);
+            details.put(
+                    "tables",
+                    config.tables().isEmpty()
+                            ? server.tables().stream()
+                                    .filter(table -> config.url().database().isEmpty()
+                                            || table.startsWith(config.url().database() + "."))
+                                    .toList()
+                            : config.tables());
             details.put("server", server.sortedVariables());
             details.put("on_server", server.changes(config));
             details.put("warnings", server.warnings(config));
@@ -146,7 +164,8 @@ public final class BinlogSourceConnector extends SourceConnector {
         BinlogConfig config = BinlogConfig.of(properties);
         String type = String.valueOf(signal.getOrDefault("type", "execute-snapshot"));
         if (!SIGNALS.contains(type)) {
-            throw new ConfigException("unknown signal type " + type + "; use one of " + String.join(", ", SIGNALS.stream().sorted().toList()));
+            throw new ConfigException("unknown signal type " + type + "; use one of "
+                    + String.join(", ", SIGNALS.stream().sorted().toList()));
         }
         if (!(signal.getOrDefault("data", Map.of()) instanceof Map<?, ?> fields)) {
             throw new ConfigException("data must be an object, such as {\"data-collections\": [\"shop.orders\"]}");
@@ -157,7 +176,8 @@ public final class BinlogSourceConnector extends SourceConnector {
             data.put("data-collections", tables(data.get("data-collections"), config));
         }
         BinlogSourceTask task = BinlogSourceTask.find(config.connector())
-                .orElseThrow(() -> new ConnectException("connector " + config.connector() + " has no running task; start it first"));
+                .orElseThrow(() -> new ConnectException(
+                        "connector " + config.connector() + " has no running task; start it first"));
         try {
             return Map.of("id", task.signal(type, JSON.writeValueAsString(data)), "type", type);
         } catch (JsonProcessingException e) {
@@ -167,9 +187,17 @@ public final class BinlogSourceConnector extends SourceConnector {
 
     private static List<String> tables(Object requested, BinlogConfig config) {
         if (requested == null) {
-            return config.tables().isEmpty() ? List.of((config.url().database().isEmpty() ? ".*" : config.url().database()) + "\\..*") : config.tables();
+            return config.tables().isEmpty()
+                    ? List.of((config.url().database().isEmpty()
+                                    ? ".*"
+                                    : config.url().database()) + "\\..*")
+                    : config.tables();
         }
-        return requested instanceof List<?> names ? names.stream().map(String::valueOf).toList() : Arrays.stream(requested.toString().split(",")).map(String::strip).toList();
+        return requested instanceof List<?> names
+                ? names.stream().map(String::valueOf).toList()
+                : Arrays.stream(requested.toString().split(","))
+                        .map(String::strip)
+                        .toList();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.millrace.cdc.binlog;
 
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.Heartbeats;
 import io.millrace.cdc.MetricNames;
 import io.millrace.cdc.SnapshotMode;
 import io.millrace.cdc.StallDetector;
+import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.TaskStopper;
 import io.millrace.cdc.type.RowRecords;
 import java.util.List;
@@ -58,8 +58,11 @@ public final class BinlogSourceTask extends SourceTask {
     public void start(Map<String, String> settings) {
         config = BinlogConfig.of(settings);
         MetricNames.register(config.connector(), config.debezium());
-        heartbeats = config.hidesHeartbeats() ? Heartbeats.hidden(config.debezium().get("topic.prefix")) : Heartbeats.shown();
-        Map<String, Object> stored = context.offsetStorageReader().offset(Map.of("server", config.debezium().getOrDefault("topic.prefix", "")));
+        heartbeats = config.hidesHeartbeats()
+                ? Heartbeats.hidden(config.debezium().get("topic.prefix"))
+                : Heartbeats.shown();
+        Map<String, Object> stored = context.offsetStorageReader()
+                .offset(Map.of("server", config.debezium().getOrDefault("topic.prefix", "")));
         link = CaptureLink.open(config);
         link.resends().restore(stored);
         stallDetector = StallDetector.of(config.debezium());
@@ -73,19 +76,27 @@ public final class BinlogSourceTask extends SourceTask {
         BinlogServer server = BinlogServer.query(plugin, config);
         server.checkPrerequisites(config);
         link.warnings().conditions(server.warnings(config));
-        if ("ON".equals(server.variables().get("gtid_mode")) && !config.debezium().containsKey("signal.data.collection")) {
+        if ("ON".equals(server.variables().get("gtid_mode"))
+                && !config.debezium().containsKey("signal.data.collection")) {
             // With GTIDs, MySQL needs no signal table for incremental snapshots.
             config.debezium().putIfAbsent("read.only", "true");
         }
         SnapshotMode mode = SnapshotMode.of(config.debezium());
         streamFrom = position.isInterrupted() ? BinlogPosition.NONE : position;
         if (position.isEmpty()) {
-            server.changes(config).forEach(change -> LOG.info("connector {} at {}: {}", config.connector(), config.server(), change));
+            server.changes(config)
+                    .forEach(change -> LOG.info("connector {} at {}: {}", config.connector(), config.server(), change));
         } else if (position.isInterrupted() && (mode.rows() || mode.custom()) || forceSnapshot) {
-            String obstacle = !mode.changes() ? "its snapshot.mode does not stream changes"
-                    : BinlogServer.binlogFiles(plugin, config).contains(position.file()) ? "" : "the server has purged binlog file " + position.file();
+            String obstacle = !mode.changes()
+                    ? "its snapshot.mode does not stream changes"
+                    : BinlogServer.binlogFiles(plugin, config).contains(position.file())
+                            ? ""
+                            : "the server has purged binlog file " + position.file();
             if (obstacle.isEmpty()) {
-                LOG.info("connector {}: repeating the snapshot, then streaming changes from {}", config.connector(), position.offset());
+                LOG.info(
+                        "connector {}: repeating the snapshot, then streaming changes from {}",
+                        config.connector(),
+                        position.offset());
                 streamFrom = position.afterSnapshot();
                 try (var _ = PluginScope.of(plugin.loader())) {
                     snapshot = new RepeatedSnapshot(link.newDebeziumTask(plugin), position);
@@ -94,7 +105,9 @@ public final class BinlogSourceTask extends SourceTask {
                 }
                 return;
             }
-            LOG.warn(SnapshotMode.resnapshotWarning(config.connector(), (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
+            LOG.warn(SnapshotMode.resnapshotWarning(
+                    config.connector(),
+                    (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
             streamFrom = BinlogPosition.NONE;
         }
         startDebeziumTask();
@@ -106,7 +119,11 @@ public final class BinlogSourceTask extends SourceTask {
         try (var _ = PluginScope.of(plugin.loader())) {
             SourceTask task = link.newDebeziumTask(plugin);
             // Debezium reads its offset again when it restarts after a retriable error.
-            task.initialize(TaskContexts.withMappedOffsets(context, stored -> started && stored != null && !new BinlogPosition(stored).isInterrupted() ? stored : start.offset()));
+            task.initialize(TaskContexts.withMappedOffsets(
+                    context,
+                    stored -> started && stored != null && !new BinlogPosition(stored).isInterrupted()
+                            ? stored
+                            : start.offset()));
             debezium = task;
             task.start(start.isEmpty() ? config.debezium() : SnapshotMode.forRestart(config.debezium()));
             lockHeartbeat.track(task);
@@ -137,7 +154,8 @@ public final class BinlogSourceTask extends SourceTask {
         } catch (RetriableException e) {
             BinlogPosition before = latest;
             boolean forceSnapshot = currentSnapshot != null;
-            if (before.isInterrupted() || !before.isEmpty() && SnapshotMode.of(config.debezium()).eachStart()) {
+            if (before.isInterrupted()
+                    || !before.isEmpty() && SnapshotMode.of(config.debezium()).eachStart()) {
                 // Debezium would take a new snapshot and miss the rows that are deleted until then.
                 pending = () -> startFrom(before, forceSnapshot);
             }
@@ -156,7 +174,8 @@ public final class BinlogSourceTask extends SourceTask {
         BinlogPosition reached = BinlogPosition.of(changes.getLast());
         latest = reached.isEmpty() ? latest : reached;
         if (currentSnapshot == null && !streamFrom.isEmpty() && reached.isInterrupted()) {
-            LOG.warn(SnapshotMode.resnapshotWarning(config.connector(), "the server has purged the binlog at the stored offset"));
+            LOG.warn(SnapshotMode.resnapshotWarning(
+                    config.connector(), "the server has purged the binlog at the stored offset"));
             streamFrom = BinlogPosition.NONE;
         }
         link.unsigned().addHeaders(changes);
@@ -218,7 +237,8 @@ public final class BinlogSourceTask extends SourceTask {
 
     /** The runtime finds this method by name and shows the warnings in the task's status. */
     public List<String> taskWarnings() {
-        return Stream.concat(link.warnings().all().stream(), link.resends().warnings().stream()).toList();
+        return Stream.concat(link.warnings().all().stream(), link.resends().warnings().stream())
+                .toList();
     }
 
     /** The runtime finds this method by name. A row can be far larger than Kafka's default limit. */
@@ -249,13 +269,15 @@ public final class BinlogSourceTask extends SourceTask {
     String signal(String type, String data) {
         SourceTask task = debezium;
         if (task == null) {
-            throw new ConnectException("connector " + config.connector() + " is not streaming changes yet; retry later");
+            throw new ConnectException(
+                    "connector " + config.connector() + " is not streaming changes yet; retry later");
         }
         String id = UUID.randomUUID().toString();
         try (var _ = PluginScope.of(plugin.loader())) {
             plugin.signalMethod().invoke(null, task, id, type, data);
         } catch (ReflectiveOperationException e) {
-            throw new ConnectException("cannot send a signal to the Debezium task of connector " + config.connector() + ": " + e, e);
+            throw new ConnectException(
+                    "cannot send a signal to the Debezium task of connector " + config.connector() + ": " + e, e);
         }
         return id;
     }

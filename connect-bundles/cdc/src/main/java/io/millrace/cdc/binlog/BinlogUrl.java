@@ -17,15 +17,19 @@ import org.apache.kafka.common.config.ConfigException;
  */
 record BinlogUrl(ServerKind kind, String database, Map<String, String> options) {
 
-    private static final Pattern PATTERN = Pattern.compile("(?:jdbc:)?(?<scheme>mariadb|mysql)://(?:(?<user>[^:@/?#]*)(?::(?<password>[^@/?#]*))?@)?"
-            + "(?<host>\\[[^\\]]+]|[^:/?#@,\\[\\]]+)(?::(?<port>\\d{1,5}))?(?:/(?<database>[^/?#@]*))?(?:\\?(?<settings>[^#]*))?");
+    private static final Pattern PATTERN = Pattern.compile(
+            "(?:jdbc:)?(?<scheme>mariadb|mysql)://(?:(?<user>[^:@/?#]*)(?::(?<password>[^@/?#]*))?@)?"
+                + "(?<host>\\[[^\\]]+]|[^:/?#@,\\[\\]]+)(?::(?<port>\\d{1,5}))?(?:/(?<database>[^/?#@]*))?(?:\\?(?<settings>[^#]*))?");
 
     /** @throws ConfigException with the expected format; the message omits the URL because it contains the password */
     static BinlogUrl parse(String url) {
         Matcher parts = PATTERN.matcher(url.strip());
         if (!parts.matches()) {
-            throw malformed(url.contains("@") ? "in the user name and password, write %40 for @, %2F for /, %3F for ?, %23 for #, %25 for %"
-                    : "the scheme is wrong or the host is missing");
+            throw malformed(
+                    url.contains("@")
+                            ? "in the user name and password, write %40 for @, %2F for /, %3F for ?, %23 for #, %25"
+                                    + " for %"
+                            : "the scheme is wrong or the host is missing");
         }
         Map<String, String> options = new HashMap<>();
         options.put("database.hostname", parts.group("host"));
@@ -41,7 +45,10 @@ record BinlogUrl(ServerKind kind, String database, Map<String, String> options) 
                 }
             }
         }
-        return new BinlogUrl(ServerKind.ofScheme(parts.group("scheme")), parts.group("database") == null ? "" : decode(parts.group("database")), options);
+        return new BinlogUrl(
+                ServerKind.ofScheme(parts.group("scheme")),
+                parts.group("database") == null ? "" : decode(parts.group("database")),
+                options);
     }
 
     /** The binlog connection does not use the JDBC driver, so TLS settings for the driver alone are rejected. */
@@ -53,8 +60,9 @@ record BinlogUrl(ServerKind kind, String database, Map<String, String> options) 
         if (normalized.equals("sslmode")) {
             options.put("database.ssl.mode", value.toLowerCase(Locale.ROOT));
         } else if (normalized.matches(".*(ssl|tls|cert|keystore|truststore).*")) {
-            throw new ConfigException(BinlogConfig.URL + " has the setting " + name + ", which would not apply to the binlog connection; "
-                    + "remove it and set database.ssl.truststore, database.ssl.keystore and their passwords");
+            throw new ConfigException(
+                    BinlogConfig.URL + " has the setting " + name + ", which would not apply to the binlog connection; "
+                            + "remove it and set database.ssl.truststore, database.ssl.keystore and their passwords");
         } else {
             options.put("driver." + name, value);
         }
@@ -69,7 +77,8 @@ record BinlogUrl(ServerKind kind, String database, Map<String, String> options) 
     }
 
     private static ConfigException malformed(String reason) {
-        return new ConfigException(BinlogConfig.URL + " is not a valid MariaDB or MySQL URL (" + reason + "); write mariadb://user:password@host:port/database"
+        return new ConfigException(BinlogConfig.URL + " is not a valid MariaDB or MySQL URL (" + reason
+                + "); write mariadb://user:password@host:port/database"
                 + " or mysql://user:password@host:port/database");
     }
 }

@@ -26,7 +26,8 @@ public final class CaptureLink {
 
     private CaptureLink(BinlogConfig config) {
         this.config = config;
-        this.resends = new Resends(Long.parseLong(config.debezium().getOrDefault("max.queue.size", "8192").strip()));
+        this.resends = new Resends(Long.parseLong(
+                config.debezium().getOrDefault("max.queue.size", "8192").strip()));
     }
 
     static CaptureLink open(BinlogConfig config) {
@@ -79,8 +80,10 @@ public final class CaptureLink {
     }
 
     public static String cascadeWarning(String table) {
-        return "table " + table + " has a foreign key with ON DELETE or ON UPDATE CASCADE or SET NULL; the server does not log the rows that such a key changes, so they remain unchanged"
-                + " in downstream copies: give the copy the same foreign key, or let the application change those rows itself";
+        return "table " + table
+                + " has a foreign key with ON DELETE or ON UPDATE CASCADE or SET NULL; the server does not log the"
+                + " rows that such a key changes, so they remain unchanged in downstream copies: give the copy the"
+                + " same foreign key, or let the application change those rows itself";
     }
 
     /** @throws ConnectException if two of the tables would share a topic */
@@ -90,7 +93,8 @@ public final class CaptureLink {
             String topic = TableTopics.topic(debezium, table.database(), table.table());
             SqlStatement.Name other = topic == null ? null : owners.putIfAbsent(topic, table);
             if (other != null) {
-                throw new ConnectException("table " + table + " cannot be captured: " + TableTopics.collision(topic, other.toString()));
+                throw new ConnectException(
+                        "table " + table + " cannot be captured: " + TableTopics.collision(topic, other.toString()));
             }
         }
     }

@@ -15,15 +15,21 @@ record CapturedTables(Map<String, String> debezium) {
 
     private boolean passes(String kind, String name) {
         String include = debezium.getOrDefault(kind + ".include.list", "");
-        return include.isBlank() ? !matches(debezium.getOrDefault(kind + ".exclude.list", ""), name) : matches(include, name);
+        return include.isBlank()
+                ? !matches(debezium.getOrDefault(kind + ".exclude.list", ""), name)
+                : matches(include, name);
     }
 
     static boolean matches(String list, String name) {
         try {
             // Commas split unless they are escaped or in a quantifier or character class.
-            return Arrays.stream(list.split("(?<!\\\\),(?![^\\[{]*[\\]}])")).anyMatch(item -> Pattern.compile(item.strip(), Pattern.CASE_INSENSITIVE).matcher(name).matches());
+            return Arrays.stream(list.split("(?<!\\\\),(?![^\\[{]*[\\]}])"))
+                    .anyMatch(item -> Pattern.compile(item.strip(), Pattern.CASE_INSENSITIVE)
+                            .matcher(name)
+                            .matches());
         } catch (PatternSyntaxException e) {
-            throw new ConnectException(e.getPattern() + " is neither a table name nor a regular expression: " + e.getDescription(), e);
+            throw new ConnectException(
+                    e.getPattern() + " is neither a table name nor a regular expression: " + e.getDescription(), e);
         }
     }
 }

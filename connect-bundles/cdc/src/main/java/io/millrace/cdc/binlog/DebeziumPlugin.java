@@ -39,13 +39,16 @@ record DebeziumPlugin(ServerKind kind, ClassLoader loader) {
         } else {
             for (Bundle bundle : own.getBundleContext().getBundles()) {
                 BundleWiring wiring = bundle.getState() == Bundle.ACTIVE ? bundle.adapt(BundleWiring.class) : null;
-                if (wiring != null && wiring.getClassLoader() != null && wiring.getClassLoader().getResource(file) != null) {
+                if (wiring != null
+                        && wiring.getClassLoader() != null
+                        && wiring.getClassLoader().getResource(file) != null) {
                     return new DebeziumPlugin(kind, new HookClassLoader(wiring.getClassLoader()));
                 }
             }
         }
-        throw new ConnectException("Debezium's connector for " + kind + " is not installed; to install it with its JDBC driver, run: millrace plugin install mvn:" + kind.artifact()
-                + ":" + new PostgresConnector().version());
+        throw new ConnectException("Debezium's connector for " + kind
+                + " is not installed; to install it with its JDBC driver, run: millrace plugin install mvn:"
+                + kind.artifact() + ":" + new PostgresConnector().version());
     }
 
     /** Instantiates a class of the plugin. Like all calls into the plugin, this must run in its scope. */
@@ -53,13 +56,17 @@ record DebeziumPlugin(ServerKind kind, ClassLoader loader) {
         try {
             return type.cast(loader.loadClass(className).getConstructor().newInstance());
         } catch (ReflectiveOperationException e) {
-            throw new ConnectException("Debezium's connector for " + kind + " is installed, but its class " + className + " cannot be instantiated: " + e, e);
+            throw new ConnectException(
+                    "Debezium's connector for " + kind + " is installed, but its class " + className
+                            + " cannot be instantiated: " + e,
+                    e);
         }
     }
 
     /** Returns {@code LogSignals.send} as it is defined for this plugin. */
     Method signalMethod() throws ReflectiveOperationException {
-        return loader.loadClass(HookClassLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class);
+        return loader.loadClass(HookClassLoader.HOOKS + "LogSignals")
+                .getMethod("send", SourceTask.class, String.class, String.class, String.class);
     }
 
     Driver driver() {
@@ -73,7 +80,8 @@ record DebeziumPlugin(ServerKind kind, ClassLoader loader) {
                 continue;
             }
         }
-        throw new ConnectException("Debezium's connector for " + kind + " is installed without a JDBC driver for " + address + "; run millrace plugin install mvn:"
-                + kind.artifact() + ":VERSION, which includes the driver");
+        throw new ConnectException("Debezium's connector for " + kind + " is installed without a JDBC driver for "
+                + address + "; run millrace plugin install mvn:" + kind.artifact()
+                + ":VERSION, which includes the driver");
     }
 }

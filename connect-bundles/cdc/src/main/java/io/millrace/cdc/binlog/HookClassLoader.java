@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 final class HookClassLoader extends ClassLoader {
 
     private static final String SERVICES = "META-INF/services/";
-    private static final Set<String> ADDED = Stream.of(StreamSignals.class.getName(),
-            StreamSignals.class.getPackageName() + ".EscapedTopicNames").collect(Collectors.toSet());
+    private static final Set<String> ADDED = Stream.of(
+                    StreamSignals.class.getName(), StreamSignals.class.getPackageName() + ".EscapedTopicNames")
+            .collect(Collectors.toSet());
     static final String HOOKS = HookClassLoader.class.getPackageName() + ".hook.";
 
     HookClassLoader(ClassLoader plugin) {
@@ -47,7 +48,9 @@ final class HookClassLoader extends ClassLoader {
 
     @Override
     protected Enumeration<URL> findResources(String name) {
-        URL added = name.startsWith(SERVICES) ? HookClassLoader.class.getResource("services/" + name.substring(SERVICES.length())) : null;
+        URL added = name.startsWith(SERVICES)
+                ? HookClassLoader.class.getResource("services/" + name.substring(SERVICES.length()))
+                : null;
         return added == null ? Collections.emptyEnumeration() : Collections.enumeration(List.of(added));
     }
 }

@@ -7,7 +7,6 @@ import java.lang.reflect.Field;
  * {@code UpstreamInternalsTest} resolves each of them.
  */
 public enum Internals {
-
     TASK_CONNECTION("connection"),
     TASK_COORDINATOR("coordinator"),
     SNAPSHOT_SOURCE("snapshotSource"),
@@ -46,6 +45,7 @@ public enum Internals {
 
     /** Returns the warning for a plugin whose classes are not as expected. */
     public static String unsupported(String consequence, Throwable cause) {
-        return "this version of Debezium's plugin is not fully supported (" + cause + "), so " + consequence + "; install the version that the documentation names";
+        return "this version of Debezium's plugin is not fully supported (" + cause + "), so " + consequence
+                + "; install the version that the documentation names";
     }
 }

@@ -20,7 +20,8 @@ final class LockHeartbeat {
     /** Call after the task starts and after each poll: Debezium replaces its coordinator when it restarts itself. */
     synchronized void track(SourceTask task) {
         try {
-            if (coordinatorField == null || !coordinatorField.getDeclaringClass().isInstance(task)) {
+            if (coordinatorField == null
+                    || !coordinatorField.getDeclaringClass().isInstance(task)) {
                 coordinatorField = Internals.TASK_COORDINATOR.field(task.getClass());
             }
             Object current = coordinatorField.get(task);
@@ -37,7 +38,8 @@ final class LockHeartbeat {
     synchronized void stop() {
         try {
             Object snapshot = coordinator == null ? null : Internals.SNAPSHOT_SOURCE.get(coordinator);
-            if (snapshot != null && Internals.LOCK_KEEP_ALIVE_EXECUTOR.get(snapshot) instanceof ExecutorService executor) {
+            if (snapshot != null
+                    && Internals.LOCK_KEEP_ALIVE_EXECUTOR.get(snapshot) instanceof ExecutorService executor) {
                 executor.shutdownNow();
             }
         } catch (ReflectiveOperationException e) {

@@ -13,13 +13,19 @@ import java.util.Set;
 /** Finds features of captured tables that make their change records incomplete or wrong. */
 final class LogGaps {
 
-    private static final String USER_SCHEMAS = " table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
+    private static final String USER_SCHEMAS =
+            " table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
     /** MariaDB shows referential_constraints only to users with more than SELECT. */
-    private static final String WITH_FOREIGN_KEYS = "SELECT DISTINCT table_schema, table_name FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL AND"
-            + USER_SCHEMAS + " ORDER BY 1, 2";
-    private static final String COLUMNS = "SELECT table_schema, table_name, column_name, CASE WHEN generation_expression = 'ROW END' THEN 'period' WHEN data_type = 'datetime'"
-            + " THEN 'datetime' ELSE 'compressed' END FROM information_schema.columns WHERE (generation_expression = 'ROW END' OR data_type = 'datetime'"
-            + " OR column_type LIKE '%COMPRESSED*/') AND" + USER_SCHEMAS + " ORDER BY 1, 2, 3";
+    private static final String WITH_FOREIGN_KEYS =
+            "SELECT DISTINCT table_schema, table_name FROM information_schema.key_column_usage WHERE"
+                    + " referenced_table_name IS NOT NULL AND"
+                    + USER_SCHEMAS + " ORDER BY 1, 2";
+
+    private static final String COLUMNS =
+            "SELECT table_schema, table_name, column_name, CASE WHEN generation_expression = 'ROW END' THEN 'period'"
+                + " WHEN data_type = 'datetime' THEN 'datetime' ELSE 'compressed' END FROM information_schema.columns"
+                + " WHERE (generation_expression = 'ROW END' OR data_type = 'datetime' OR column_type LIKE"
+                + " '%COMPRESSED*/') AND" + USER_SCHEMAS + " ORDER BY 1, 2, 3";
 
     private LogGaps() {}
 
@@ -38,12 +44,17 @@ final class LogGaps {
                 continue;
             }
             if (row.get(3).equals("period")) {
-                gaps.add("table " + table + " is system-versioned with explicit period columns, so its changes include history rows; a row is current only while "
+                gaps.add("table " + table
+                        + " is system-versioned with explicit period columns, so its changes include history rows; a"
+                        + " row is current only while "
                         + row.get(2) + " has its largest value");
             } else if (row.get(3).equals("compressed")) {
-                gaps.add("column " + row.get(2) + " of " + table + " is COMPRESSED, which Debezium cannot read from the binlog; remove that attribute");
+                gaps.add("column " + row.get(2) + " of " + table
+                        + " is COMPRESSED, which Debezium cannot read from the binlog; remove that attribute");
             } else if (parallel && ZoneId.systemDefault().getRules().nextTransition(Instant.now()) != null) {
-                gaps.add("this node's time zone " + ZoneId.systemDefault() + " skips an hour in spring, and parallel snapshots shift DATETIME values in that hour; start the node with TZ=UTC");
+                gaps.add("this node's time zone " + ZoneId.systemDefault()
+                        + " skips an hour in spring, and parallel snapshots shift DATETIME values in that"
+                        + " hour; start the node with TZ=UTC");
             }
         }
         return List.copyOf(gaps);
@@ -51,8 +62,11 @@ final class LogGaps {
 
     private static boolean cascades(Connection connection, Name table) throws SQLException {
         try {
-            String query = "SHOW CREATE TABLE `" + table.database().replace("`", "``") + "`.`" + table.table().replace("`", "``") + "`";
-            return new SqlStatement(BinlogServer.rows(connection, query, 2).getFirst().get(1), table.database()).cascades();
+            String query = "SHOW CREATE TABLE `" + table.database().replace("`", "``") + "`.`"
+                    + table.table().replace("`", "``") + "`";
+            return new SqlStatement(
+                            BinlogServer.rows(connection, query, 2).getFirst().get(1), table.database())
+                    .cascades();
         } catch (SQLSyntaxErrorException _) {
             // The table was dropped meanwhile, or the user may read only some of its columns.
             return false;

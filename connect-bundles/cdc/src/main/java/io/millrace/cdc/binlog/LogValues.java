@@ -38,7 +38,9 @@ public final class LogValues {
         if (length == 4) {
             return dotted(bytes, 0);
         }
-        int[] groups = IntStream.range(0, GROUPS).map(i -> (bytes[2 * i] & 0xff) << 8 | (bytes[2 * i + 1] & 0xff)).toArray();
+        int[] groups = IntStream.range(0, GROUPS)
+                .map(i -> (bytes[2 * i] & 0xff) << 8 | (bytes[2 * i + 1] & 0xff))
+                .toArray();
         // MariaDB abbreviates the first of the longest runs of zeros, even a single one.
         int gap = -1;
         int gapLength = 0;
@@ -61,7 +63,9 @@ public final class LogValues {
     }
 
     private static String dotted(byte[] bytes, int from) {
-        return IntStream.range(from, from + 4).mapToObj(i -> Integer.toString(bytes[i] & 0xff)).collect(Collectors.joining("."));
+        return IntStream.range(from, from + 4)
+                .mapToObj(i -> Integer.toString(bytes[i] & 0xff))
+                .collect(Collectors.joining("."));
     }
 
     /** @param literal a quoted member of an ENUM or SET, as in the column definition */
@@ -77,7 +81,8 @@ public final class LogValues {
             if (c == '\\') {
                 char escaped = literal.charAt(at++);
                 int special = "0bnrtZ".indexOf(escaped);
-                member.append(escaped == '%' || escaped == '_' ? "\\" : "").append(special < 0 ? escaped : "\0\b\n\r\t\032".charAt(special));
+                member.append(escaped == '%' || escaped == '_' ? "\\" : "")
+                        .append(special < 0 ? escaped : "\0\b\n\r\t\032".charAt(special));
             } else {
                 member.append(c);
                 at += c == quote ? 1 : 0;

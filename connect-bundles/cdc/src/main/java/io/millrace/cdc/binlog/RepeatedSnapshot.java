@@ -20,7 +20,11 @@ final class RepeatedSnapshot {
 
     static final String TEMPORARY_HISTORY = "io.debezium.relational.history.MemorySchemaHistory";
 
-    private static final Set<String> STREAMING_SETTINGS = Set.of("heartbeat.action.query", "signal.data.collection", "signal.enabled.channels", "notification.enabled.channels");
+    private static final Set<String> STREAMING_SETTINGS = Set.of(
+            "heartbeat.action.query",
+            "signal.data.collection",
+            "signal.enabled.channels",
+            "notification.enabled.channels");
 
     private final SourceTask snapshot;
     private final BinlogPosition position;
@@ -49,11 +53,21 @@ final class RepeatedSnapshot {
         List<SourceRecord> polled = snapshot.poll();
         List<SourceRecord> rows = new ArrayList<>();
         for (SourceRecord record : polled == null ? List.<SourceRecord>of() : polled) {
-            if (record.valueSchema() != null && String.valueOf(record.valueSchema().name()).endsWith(".Heartbeat")) {
+            if (record.valueSchema() != null
+                    && String.valueOf(record.valueSchema().name()).endsWith(".Heartbeat")) {
                 complete |= !BinlogPosition.of(record).isInterrupted();
             } else {
-                rows.add(new SourceRecord(record.sourcePartition(), position.offset(), record.topic(), record.kafkaPartition(), record.keySchema(), record.key(), record.valueSchema(),
-                        record.value(), record.timestamp(), record.headers()));
+                rows.add(new SourceRecord(
+                        record.sourcePartition(),
+                        position.offset(),
+                        record.topic(),
+                        record.kafkaPartition(),
+                        record.keySchema(),
+                        record.key(),
+                        record.valueSchema(),
+                        record.value(),
+                        record.timestamp(),
+                        record.headers()));
             }
         }
         return rows;

@@ -73,7 +73,9 @@ public final class Resends {
 
     /** Marks a table as read, and returns it if it was requested and not altered again since. */
     public synchronized Optional<Name> markRead(String table) {
-        Optional<Name> found = tables.keySet().stream().filter(name -> name.toString().equals(table) && tables.get(name) instanceof Requested).findFirst();
+        Optional<Name> found = tables.keySet().stream()
+                .filter(name -> name.toString().equals(table) && tables.get(name) instanceof Requested)
+                .findFirst();
         found.ifPresent(name -> tables.put(name, new Read(2 * queueSize)));
         return found;
     }
@@ -84,15 +86,21 @@ public final class Resends {
     }
 
     synchronized List<String> warnings() {
-        return tables.entrySet().stream().filter(table -> table.getValue() instanceof Pending waiting && waiting.fromMs != Long.MIN_VALUE)
-                .map(table -> "the rows of " + table.getKey() + " were changed by ALTER TABLE and the new snapshot has failed; it will be retried, see the node's log for the cause").toList();
+        return tables.entrySet().stream()
+                .filter(table -> table.getValue() instanceof Pending waiting && waiting.fromMs != Long.MIN_VALUE)
+                .map(table -> "the rows of " + table.getKey()
+                        + " were changed by ALTER TABLE and the new snapshot has failed; it will be retried,"
+                        + " see the node's log for the cause")
+                .toList();
     }
 
     synchronized void restore(Map<String, Object> offset) {
         if (offset != null && offset.get(OFFSET_KEY) instanceof String stored) {
             for (String table : stored.split(",")) {
                 String[] parts = table.split(":", 2);
-                add(new Name(URLDecoder.decode(parts[0], StandardCharsets.UTF_8), URLDecoder.decode(parts[1], StandardCharsets.UTF_8)));
+                add(new Name(
+                        URLDecoder.decode(parts[0], StandardCharsets.UTF_8),
+                        URLDecoder.decode(parts[1], StandardCharsets.UTF_8)));
             }
         }
     }
@@ -102,19 +110,34 @@ public final class Resends {
         if (tables.isEmpty()) {
             return polled;
         }
-        String pending = tables.keySet().stream().map(table -> URLEncoder.encode(table.database(), StandardCharsets.UTF_8) + ":"
-                + URLEncoder.encode(table.table(), StandardCharsets.UTF_8)).collect(Collectors.joining(","));
+        String pending = tables.keySet().stream()
+                .map(table -> URLEncoder.encode(table.database(), StandardCharsets.UTF_8) + ":"
+                        + URLEncoder.encode(table.table(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining(","));
         // Two empty polls are needed, because the first may have run before the rows were queued.
-        tables.replaceAll((_, state) -> state instanceof Read read ? new Read(read.queued - (polled.isEmpty() ? queueSize : polled.size())) : state);
+        tables.replaceAll((_, state) -> state instanceof Read read
+                ? new Read(read.queued - (polled.isEmpty() ? queueSize : polled.size()))
+                : state);
         tables.values().removeIf(state -> state instanceof Read read && read.queued <= 0);
-        return polled.stream().map(record -> {
-            if (record.sourceOffset() == null) {
-                return record;
-            }
-            Map<String, Object> offset = new HashMap<>(record.sourceOffset());
-            offset.put(OFFSET_KEY, pending);
-            return new SourceRecord(record.sourcePartition(), offset, record.topic(), record.kafkaPartition(), record.keySchema(), record.key(), record.valueSchema(), record.value(),
-                    record.timestamp(), record.headers());
-        }).toList();
+        return polled.stream()
+                .map(record -> {
+                    if (record.sourceOffset() == null) {
+                        return record;
+                    }
+                    Map<String, Object> offset = new HashMap<>(record.sourceOffset());
+                    offset.put(OFFSET_KEY, pending);
+                    return new SourceRecord(
+                            record.sourcePartition(),
+                            offset,
+                            record.topic(),
+                            record.kafkaPartition(),
+                            record.keySchema(),
+                            record.key(),
+                            record.valueSchema(),
+                            record.value(),
+                            record.timestamp(),
+                            record.headers());
+                })
+                .toList();
     }
 }

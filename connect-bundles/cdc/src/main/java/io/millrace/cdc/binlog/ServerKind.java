@@ -2,7 +2,6 @@ package io.millrace.cdc.binlog;
 
 /** The servers that have a binlog. Each has its own Debezium connector and JDBC driver. */
 enum ServerKind {
-
     MARIADB("MariaDB", "mariadb", "MariaDb"),
     MYSQL("MySQL", "mysql", "MySql");
 

@@ -30,10 +30,30 @@ public final class SqlStatement {
         }
     }
 
-    private static final Set<String> MODIFIERS = Set.of("OR", "REPLACE", "TEMPORARY", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL");
-    private static final Set<String> NOT_COLUMNS = Set.of("INDEX", "KEY", "UNIQUE", "CONSTRAINT", "FOREIGN", "FULLTEXT", "SPATIAL", "CHECK", "PARTITION", "PRIMARY");
-    private static final Set<String> BEFORE_NAMES = Set.of("TABLE", "EXISTS", "COLUMN", "ADD", "MODIFY", "CHANGE", "DROP", "AFTER", "KEY", "INDEX", "TO", "AS", "LIKE",
-            "CONSTRAINT", "REFERENCES", "ON", "ALTER", "RENAME", "UNIQUE");
+    private static final Set<String> MODIFIERS =
+            Set.of("OR", "REPLACE", "TEMPORARY", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL");
+    private static final Set<String> NOT_COLUMNS = Set.of(
+            "INDEX", "KEY", "UNIQUE", "CONSTRAINT", "FOREIGN", "FULLTEXT", "SPATIAL", "CHECK", "PARTITION", "PRIMARY");
+    private static final Set<String> BEFORE_NAMES = Set.of(
+            "TABLE",
+            "EXISTS",
+            "COLUMN",
+            "ADD",
+            "MODIFY",
+            "CHANGE",
+            "DROP",
+            "AFTER",
+            "KEY",
+            "INDEX",
+            "TO",
+            "AS",
+            "LIKE",
+            "CONSTRAINT",
+            "REFERENCES",
+            "ON",
+            "ALTER",
+            "RENAME",
+            "UNIQUE");
 
     private final String sql;
     private final String database;
@@ -93,7 +113,8 @@ public final class SqlStatement {
         Set<Name> names = new LinkedHashSet<>();
         for (int i = 0; i < tokens.size(); i++) {
             if (tokens.get(i).isName()) {
-                names.add(new Name(i >= 2 && word(i - 1).equals(".") ? tokens.get(i - 2).text : database, tokens.get(i).text));
+                names.add(new Name(
+                        i >= 2 && word(i - 1).equals(".") ? tokens.get(i - 2).text : database, tokens.get(i).text));
             }
         }
         return names;
@@ -101,8 +122,10 @@ public final class SqlStatement {
 
     /** Whether it declares a foreign key that changes rows: InnoDB does not log those changes. */
     public boolean cascades() {
-        return IntStream.range(0, tokens.size()).anyMatch(i -> word(i).equals("ON") && (word(i + 1).equals("DELETE") || word(i + 1).equals("UPDATE"))
-                && (word(i + 2).equals("CASCADE") || word(i + 2).equals("SET")));
+        return IntStream.range(0, tokens.size())
+                .anyMatch(i -> word(i).equals("ON")
+                        && (word(i + 1).equals("DELETE") || word(i + 1).equals("UPDATE"))
+                        && (word(i + 2).equals("CASCADE") || word(i + 2).equals("SET")));
     }
 
     /**
@@ -112,9 +135,15 @@ public final class SqlStatement {
     public String withInetAsText() {
         StringBuilder rewritten = new StringBuilder(sql);
         for (int i = tokens.size() - 1; i > 0; i--) {
-            if ((word(i).equals("INET4") || word(i).equals("INET6")) && tokens.get(i - 1).isName() && !BEFORE_NAMES.contains(word(i - 1))
-                    && !word(i - 2).equals("CHANGE") && !(word(i - 3).equals("CHANGE") && word(i - 2).equals("COLUMN"))) {
-                rewritten.replace(tokens.get(i).start, tokens.get(i).end, word(i).equals("INET4") ? "TINYTEXT(4)" : "TINYTEXT(16)");
+            if ((word(i).equals("INET4") || word(i).equals("INET6"))
+                    && tokens.get(i - 1).isName()
+                    && !BEFORE_NAMES.contains(word(i - 1))
+                    && !word(i - 2).equals("CHANGE")
+                    && !(word(i - 3).equals("CHANGE") && word(i - 2).equals("COLUMN"))) {
+                rewritten.replace(
+                        tokens.get(i).start,
+                        tokens.get(i).end,
+                        word(i).equals("INET4") ? "TINYTEXT(4)" : "TINYTEXT(16)");
             }
         }
         return rewritten.toString();
@@ -184,7 +213,8 @@ public final class SqlStatement {
         accept("NOWAIT");
         while (position < tokens.size()) {
             int end = endOfClause();
-            List<String> words = IntStream.range(position, end).mapToObj(this::word).toList();
+            List<String> words =
+                    IntStream.range(position, end).mapToObj(this::word).toList();
             String second = word(position + 1);
             switch (word(position++)) {
                 case "ADD" -> {
@@ -211,7 +241,7 @@ public final class SqlStatement {
                         filled.add(table());
                     }
                 }
-                default -> { }
+                default -> {}
             }
             position = end + 1;
         }
@@ -280,17 +310,27 @@ public final class SqlStatement {
                 end++;
             } else if (sql.startsWith("/*", start)) {
                 end = after(sql, "*/", start + 2);
-            } else if (c == '#' || sql.startsWith("--", start) && (start + 2 == sql.length() || Character.isWhitespace(sql.charAt(start + 2)))) {
+            } else if (c == '#'
+                    || sql.startsWith("--", start)
+                            && (start + 2 == sql.length() || Character.isWhitespace(sql.charAt(start + 2)))) {
                 end = after(sql, "\n", start);
             } else if (c == '`' || c == '"' || c == '\'') {
                 end = afterQuote(sql, start);
                 String quote = String.valueOf(c);
-                tokens.add(new Token("", c == '\'' ? "" : sql.substring(start + 1, Math.max(start + 1, end - 1)).replace(quote + quote, quote), start, end));
+                tokens.add(new Token(
+                        "",
+                        c == '\''
+                                ? ""
+                                : sql.substring(start + 1, Math.max(start + 1, end - 1))
+                                        .replace(quote + quote, quote),
+                        start,
+                        end));
             } else if (!Character.isWhitespace(c)) {
                 while (isWordPart(c) && end < sql.length() && isWordPart(sql.charAt(end))) {
                     end++;
                 }
-                tokens.add(new Token(sql.substring(start, end).toUpperCase(Locale.ROOT), sql.substring(start, end), start, end));
+                tokens.add(new Token(
+                        sql.substring(start, end).toUpperCase(Locale.ROOT), sql.substring(start, end), start, end));
             }
             start = end;
         }

@@ -20,7 +20,8 @@ final class SslModes {
             default -> null;
         };
         if (translated == null) {
-            throw new ConfigException(kind + " has no SSL mode " + mode + "; use disable, " + (mysql ? "prefer, " : "") + "require, verify-ca or verify-full");
+            throw new ConfigException(kind + " has no SSL mode " + mode + "; use disable, " + (mysql ? "prefer, " : "")
+                    + "require, verify-ca or verify-full");
         }
         return translated;
     }

@@ -23,6 +23,7 @@ public final class UnsignedValues {
 
     /** Compared by identity: the schema does not show that it is unsigned, and a marker would change key bytes. */
     private final Set<Schema> columns = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private final Map<Schema, List<Field>> byRow = new IdentityHashMap<>();
     private final Warnings warnings;
 
@@ -39,7 +40,11 @@ public final class UnsignedValues {
             return;
         }
         for (SourceRecord record : records) {
-            Object row = record.value() instanceof Struct change && change.schema().field("after") != null && change.get("after") != null ? change.get("after") : record.key();
+            Object row = record.value() instanceof Struct change
+                            && change.schema().field("after") != null
+                            && change.get("after") != null
+                    ? change.get("after")
+                    : record.key();
             if (row instanceof Struct struct) {
                 addHeader(record, struct);
             }
@@ -48,11 +53,17 @@ public final class UnsignedValues {
 
     private void addHeader(SourceRecord record, Struct row) {
         String header = "";
-        for (Field field : byRow.computeIfAbsent(row.schema(), schema -> schema.fields().stream().filter(column -> columns.contains(column.schema())).toList())) {
+        for (Field field : byRow.computeIfAbsent(
+                row.schema(),
+                schema -> schema.fields().stream()
+                        .filter(column -> columns.contains(column.schema()))
+                        .toList())) {
             if (row.getWithoutDefault(field.name()) instanceof Long value && value < 0) {
-                header += (header.isEmpty() ? "" : "&") + URLEncoder.encode(field.name(), StandardCharsets.UTF_8) + "=" + Long.toUnsignedString(value);
-                warnings.add("column " + field.name() + " in topic " + record.topic() + " has BIGINT UNSIGNED values of 2^63 and more, which all consumers except the JDBC sink see as"
-                        + " negative numbers; set bigint.unsigned.handling.mode=precise");
+                header += (header.isEmpty() ? "" : "&") + URLEncoder.encode(field.name(), StandardCharsets.UTF_8) + "="
+                        + Long.toUnsignedString(value);
+                warnings.add("column " + field.name() + " in topic " + record.topic()
+                        + " has BIGINT UNSIGNED values of 2^63 and more, which all consumers except the JDBC sink see"
+                        + " as negative numbers; set bigint.unsigned.handling.mode=precise");
             }
         }
         if (!header.isEmpty()) {

@@ -31,8 +31,15 @@ public final class ChunkSchema extends PostgresSchema {
     private Table latest;
 
     @SuppressWarnings("unchecked") // Debezium's strategies are raw types.
-    public ChunkSchema(PostgresTaskContext task, PostgresConnectorConfig config, PostgresSchema streamed, PostgresConnection database) {
-        super(task, database.getDefaultValueConverter(), config.getTopicNamingStrategy(CommonConnectorConfig.TOPIC_NAMING_STRATEGY),
+    public ChunkSchema(
+            PostgresTaskContext task,
+            PostgresConnectorConfig config,
+            PostgresSchema streamed,
+            PostgresConnection database) {
+        super(
+                task,
+                database.getDefaultValueConverter(),
+                config.getTopicNamingStrategy(CommonConnectorConfig.TOPIC_NAMING_STRATEGY),
                 config.getBeanRegistry().lookupByName(StandardBeanNames.VALUE_CONVERTER, PostgresValueConverter.class),
                 config.getServiceRegistry().tryGetService(CustomConverterRegistry.class));
         this.streamed = streamed;
@@ -57,7 +64,8 @@ public final class ChunkSchema extends PostgresSchema {
     public Table tableFor(TableId id) {
         Table table = isFilteredOut(id) ? null : lockAndRead(id);
         // Column.equals ignores the case of names.
-        if (table != null && !(table.equals(latest) && table.retrieveColumnNames().equals(latest.retrieveColumnNames()))) {
+        if (table != null
+                && !(table.equals(latest) && table.retrieveColumnNames().equals(latest.retrieveColumnNames()))) {
             buildAndRegisterSchema(table);
             latest = table;
             if (streamed.tableFor(id) == null) {

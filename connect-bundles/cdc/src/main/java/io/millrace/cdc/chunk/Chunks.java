@@ -30,8 +30,12 @@ public final class Chunks {
     /** The connection on which the chunk started. Debezium would silently reconnect if it is lost. */
     private Connection chunkConnection;
 
-    public Chunks(PostgresConnectorConfig config, ChunkSchema schema, EventDispatcher<PostgresPartition, TableId> dispatcher,
-            DataChangeEventListener<PostgresPartition> listener, ErrorHandler errors) {
+    public Chunks(
+            PostgresConnectorConfig config,
+            ChunkSchema schema,
+            EventDispatcher<PostgresPartition, TableId> dispatcher,
+            DataChangeEventListener<PostgresPartition> listener,
+            ErrorHandler errors) {
         this.config = config;
         this.schema = schema;
         this.dispatcher = dispatcher;
@@ -69,9 +73,13 @@ public final class Chunks {
     ChangeRecordEmitter<PostgresPartition> emitter(TableId table, ChangeRecordEmitter<PostgresPartition> row) {
         return new ChangeRecordEmitter<>() {
             @Override
-            public void emitChangeRecords(DataCollectionSchema streamed, Receiver<PostgresPartition> streamReceiver) throws InterruptedException {
-                row.emitChangeRecords(schema.schemaFor(table), (partition, read, operation, key, value, offset, _) -> dispatcher
-                        .getIncrementalSnapshotChangeEventReceiver(listener).changeRecord(partition, read, operation, key, value, offset, headers()));
+            public void emitChangeRecords(DataCollectionSchema streamed, Receiver<PostgresPartition> streamReceiver)
+                    throws InterruptedException {
+                row.emitChangeRecords(
+                        schema.schemaFor(table),
+                        (partition, read, operation, key, value, offset, _) -> dispatcher
+                                .getIncrementalSnapshotChangeEventReceiver(listener)
+                                .changeRecord(partition, read, operation, key, value, offset, headers()));
             }
 
             @Override
@@ -92,6 +100,10 @@ public final class Chunks {
     }
 
     private ConnectHeaders headers() {
-        return config.isExtendedHeadersEnabled() ? new ConnectHeaders(config.getServiceRegistry().getService(DebeziumHeaderProducer.class).contextHeaders()) : null;
+        return config.isExtendedHeadersEnabled()
+                ? new ConnectHeaders(config.getServiceRegistry()
+                        .getService(DebeziumHeaderProducer.class)
+                        .contextHeaders())
+                : null;
     }
 }

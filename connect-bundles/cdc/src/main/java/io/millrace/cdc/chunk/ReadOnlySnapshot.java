@@ -18,9 +18,20 @@ public final class ReadOnlySnapshot extends PostgresReadOnlyIncrementalSnapshotC
 
     private final Chunks chunks;
 
-    public ReadOnlySnapshot(Chunks chunks, Clock clock, SnapshotProgressListener<PostgresPartition> progress,
+    public ReadOnlySnapshot(
+            Chunks chunks,
+            Clock clock,
+            SnapshotProgressListener<PostgresPartition> progress,
             NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
-        super(chunks.config, chunks.schema.database(), chunks.dispatcher, chunks.schema, clock, progress, chunks.listener, notifications);
+        super(
+                chunks.config,
+                chunks.schema.database(),
+                chunks.dispatcher,
+                chunks.schema,
+                clock,
+                progress,
+                chunks.listener,
+                notifications);
         this.chunks = chunks;
     }
 
@@ -47,7 +58,8 @@ public final class ReadOnlySnapshot extends PostgresReadOnlyIncrementalSnapshotC
     }
 
     @Override
-    protected ChangeRecordEmitter<PostgresPartition> getChangeRecordEmitter(PostgresPartition partition, TableId table, OffsetContext offset, Object[] row) {
+    protected ChangeRecordEmitter<PostgresPartition> getChangeRecordEmitter(
+            PostgresPartition partition, TableId table, OffsetContext offset, Object[] row) {
         return chunks.emitter(table, super.getChangeRecordEmitter(partition, table, offset, row));
     }
 }

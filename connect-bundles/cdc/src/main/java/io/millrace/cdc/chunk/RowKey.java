@@ -17,7 +17,9 @@ import org.apache.kafka.connect.data.Struct;
 final class RowKey {
 
     private static final String VALUES = "values";
-    private static final Schema SCHEMA = SchemaBuilder.struct().field(VALUES, SchemaBuilder.array(Schema.STRING_SCHEMA).build()).build();
+    private static final Schema SCHEMA = SchemaBuilder.struct()
+            .field(VALUES, SchemaBuilder.array(Schema.STRING_SCHEMA).build())
+            .build();
 
     private RowKey() {}
 
@@ -30,7 +32,9 @@ final class RowKey {
     }
 
     private static List<String> texts(Struct columns) {
-        return columns.schema().fields().stream().map(column -> text(columns.get(column))).toList();
+        return columns.schema().fields().stream()
+                .map(column -> text(columns.get(column)))
+                .toList();
     }
 
     private static String text(Object value) {
@@ -41,7 +45,12 @@ final class RowKey {
             case Date time -> Long.toString(time.getTime());
             case Struct parts -> texts(parts).toString();
             // Prefix the length, so that an element with a comma differs from two elements.
-            case List<?> elements -> elements.stream().map(RowKey::text).map(element -> element.length() + ":" + element).toList().toString();
+            case List<?> elements ->
+                elements.stream()
+                        .map(RowKey::text)
+                        .map(element -> element.length() + ":" + element)
+                        .toList()
+                        .toString();
             case null, default -> String.valueOf(value);
         };
     }

@@ -13,13 +13,25 @@ import io.debezium.spi.schema.DataCollectionId;
 import io.debezium.util.Clock;
 
 /** An incremental snapshot that uses watermarks in a signal table to find the changes that supersede a chunk. */
-public final class SignalledSnapshot extends SignalBasedIncrementalSnapshotChangeEventSource<PostgresPartition, TableId> {
+public final class SignalledSnapshot
+        extends SignalBasedIncrementalSnapshotChangeEventSource<PostgresPartition, TableId> {
 
     private final Chunks chunks;
 
-    public SignalledSnapshot(Chunks chunks, Clock clock, SnapshotProgressListener<PostgresPartition> progress,
+    public SignalledSnapshot(
+            Chunks chunks,
+            Clock clock,
+            SnapshotProgressListener<PostgresPartition> progress,
             NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
-        super(chunks.config, chunks.schema.database(), chunks.dispatcher, chunks.schema, clock, progress, chunks.listener, notifications);
+        super(
+                chunks.config,
+                chunks.schema.database(),
+                chunks.dispatcher,
+                chunks.schema,
+                clock,
+                progress,
+                chunks.listener,
+                notifications);
         this.chunks = chunks;
     }
 
@@ -40,7 +52,8 @@ public final class SignalledSnapshot extends SignalBasedIncrementalSnapshotChang
     }
 
     @Override
-    protected ChangeRecordEmitter<PostgresPartition> getChangeRecordEmitter(PostgresPartition partition, TableId table, OffsetContext offset, Object[] row) {
+    protected ChangeRecordEmitter<PostgresPartition> getChangeRecordEmitter(
+            PostgresPartition partition, TableId table, OffsetContext offset, Object[] row) {
         return chunks.emitter(table, super.getChangeRecordEmitter(partition, table, offset, row));
     }
 }

@@ -28,49 +28,129 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
     static final String SOURCE = "source";
     static final String ROLE = "copy.task";
     static final ConfigDef DEFINITION = new ConfigDef()
-            .define(SOURCE, Type.PASSWORD, Importance.HIGH, "The database to copy: postgresql://, mariadb:// or mysql://user:password@host:port/database.")
+            .define(
+                    SOURCE,
+                    Type.PASSWORD,
+                    Importance.HIGH,
+                    "The database to copy: postgresql://, mariadb:// or mysql://user:password@host:port/database.")
             .define("target", Type.PASSWORD, Importance.HIGH, "The database that receives the copy, in the same form.")
-            .define("tables", Type.LIST, "", Importance.MEDIUM, "The tables to copy, as name or schema.name, where * is a wildcard. All by default.")
+            .define(
+                    "tables",
+                    Type.LIST,
+                    "",
+                    Importance.MEDIUM,
+                    "The tables to copy, as name or schema.name, where * is a wildcard. All by default.")
             .define("exclude.tables", Type.LIST, "", Importance.MEDIUM, "Tables to exclude, in the same form.")
-            .define("rename", Type.LIST, "", Importance.MEDIUM, "Names in the target: table=name, table=schema.name or schema.*=schema.*.")
+            .define(
+                    "rename",
+                    Type.LIST,
+                    "",
+                    Importance.MEDIUM,
+                    "Names in the target: table=name, table=schema.name or schema.*=schema.*.")
             .define("exclude.columns", Type.LIST, "", Importance.MEDIUM, "Columns to exclude: table.column.")
-            .define("mask.columns", Type.LIST, "", Importance.MEDIUM, "Columns whose values are replaced: table.column=null, =redact or =hash.")
+            .define(
+                    "mask.columns",
+                    Type.LIST,
+                    "",
+                    Importance.MEDIUM,
+                    "Columns whose values are replaced: table.column=null, =redact or =hash.")
             .define("mask.secret", Type.PASSWORD, "", Importance.MEDIUM, "The HMAC key for columns masked with hash.")
-            .define("on.drop", Type.STRING, "keep", ConfigDef.ValidString.in("keep", "drop"), Importance.MEDIUM,
+            .define(
+                    "on.drop",
+                    Type.STRING,
+                    "keep",
+                    ConfigDef.ValidString.in("keep", "drop"),
+                    Importance.MEDIUM,
                     "Whether the target keeps the data of dropped tables and columns in archive tables.")
-            .define("on.invalid.value", Type.STRING, "reject", ConfigDef.ValidString.in("reject", "replace"), Importance.LOW,
-                    "For dates and NUL characters that the target cannot store: reject the row, or write NULL and remove the characters.")
-            .define("replace", Type.BOOLEAN, false, Importance.LOW, "Whether to replace tables that already exist in the target; on.drop applies to their rows.")
-            .define("set.replica.identity", Type.BOOLEAN, false, Importance.LOW,
-                    "Whether tables of a PostgreSQL source that have no usable key are altered to REPLICA IDENTITY FULL.")
-            .define("snapshot.threads", Type.INT, 2, ConfigDef.Range.between(1, 16), Importance.LOW, "The number of tables that are copied in parallel.")
-            .define("retention.ms", Type.LONG, Duration.ofDays(7).toMillis(), ConfigDef.Range.atLeast(1_000), Importance.LOW,
+            .define(
+                    "on.invalid.value",
+                    Type.STRING,
+                    "reject",
+                    ConfigDef.ValidString.in("reject", "replace"),
+                    Importance.LOW,
+                    "For dates and NUL characters that the target cannot store: reject the row, or write NULL and"
+                            + " remove the characters.")
+            .define(
+                    "replace",
+                    Type.BOOLEAN,
+                    false,
+                    Importance.LOW,
+                    "Whether to replace tables that already exist in the target; on.drop applies to their rows.")
+            .define(
+                    "set.replica.identity",
+                    Type.BOOLEAN,
+                    false,
+                    Importance.LOW,
+                    "Whether tables of a PostgreSQL source that have no usable key are altered to REPLICA IDENTITY"
+                            + " FULL.")
+            .define(
+                    "snapshot.threads",
+                    Type.INT,
+                    2,
+                    ConfigDef.Range.between(1, 16),
+                    Importance.LOW,
+                    "The number of tables that are copied in parallel.")
+            .define(
+                    "retention.ms",
+                    Type.LONG,
+                    Duration.ofDays(7).toMillis(),
+                    ConfigDef.Range.atLeast(1_000),
+                    Importance.LOW,
                     "The retention time of the copy's topic. A target that falls further behind gets new snapshots.");
 
     private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
     /** The runtime's settings that a copy depends on. */
-    private static final Map<String, String> FIXED = Map.of("tasks.max", "2", "key.converter", BYTES, "value.converter", BYTES);
-    private static final Set<String> RUNTIME = Set.of("name", "connector.class", "connector.plugin.version", "task.class", "config.action.reload", "exactly.once.support", ROLE);
+    private static final Map<String, String> FIXED =
+            Map.of("tasks.max", "2", "key.converter", BYTES, "value.converter", BYTES);
+
+    private static final Set<String> RUNTIME = Set.of(
+            "name",
+            "connector.class",
+            "connector.plugin.version",
+            "task.class",
+            "config.action.reload",
+            "exactly.once.support",
+            ROLE);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,99}");
 
     /** @throws ConfigException naming the setting */
     static CopyConfig of(Map<String, String> properties) {
         String name = properties.getOrDefault("name", "");
         if (!NAME.matcher(name).matches()) {
-            throw new ConfigException("a copy's name must have 1 to 100 letters, digits, - or _, and start with a letter or digit");
+            throw new ConfigException(
+                    "a copy's name must have 1 to 100 letters, digits, - or _, and start with a letter or digit");
         }
         properties.forEach((key, value) -> {
-            if (FIXED.containsKey(key) ? !FIXED.get(key).equals(value) : !DEFINITION.names().contains(key) && !RUNTIME.contains(key) && !key.startsWith("header.converter")) {
-                throw new ConfigException("a copy has no setting " + key + "; its settings are " + String.join(", ", DEFINITION.names()));
+            if (FIXED.containsKey(key)
+                    ? !FIXED.get(key).equals(value)
+                    : !DEFINITION.names().contains(key)
+                            && !RUNTIME.contains(key)
+                            && !key.startsWith("header.converter")) {
+                throw new ConfigException(
+                        "a copy has no setting " + key + "; its settings are " + String.join(", ", DEFINITION.names()));
             }
         });
         AbstractConfig config = new AbstractConfig(DEFINITION, properties, false);
-        Rules rules = new Rules(config.getList("tables"), config.getList("exclude.tables"), renames(config), columnRules(config),
+        Rules rules = new Rules(
+                config.getList("tables"),
+                config.getList("exclude.tables"),
+                renames(config),
+                columnRules(config),
                 config.getString("on.invalid.value").equals("replace"));
         String readable = name.toLowerCase(Locale.ROOT).replace('-', '_');
-        String id = "millrace_copy_" + readable.substring(0, Math.min(readable.length(), 36)) + "_" + Digest.of(Cluster.id() + "\n" + name).substring(0, 12);
-        return new CopyConfig(name, new CopySettings(id, database(config, SOURCE), database(config, "target"), rules, config.getString("on.drop").equals("keep"),
-                config.getBoolean("replace"), config.getInt("snapshot.threads")), config.getLong("retention.ms"));
+        String id = "millrace_copy_" + readable.substring(0, Math.min(readable.length(), 36)) + "_"
+                + Digest.of(Cluster.id() + "\n" + name).substring(0, 12);
+        return new CopyConfig(
+                name,
+                new CopySettings(
+                        id,
+                        database(config, SOURCE),
+                        database(config, "target"),
+                        rules,
+                        config.getString("on.drop").equals("keep"),
+                        config.getBoolean("replace"),
+                        config.getInt("snapshot.threads")),
+                config.getLong("retention.ms"));
     }
 
     String topic() {
@@ -78,7 +158,8 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
     }
 
     private static Database database(AbstractConfig config, String key) {
-        String url = config.getPassword(key) == null ? "" : config.getPassword(key).value();
+        String url =
+                config.getPassword(key) == null ? "" : config.getPassword(key).value();
         try {
             if (url.startsWith("postgresql://") || url.startsWith("postgres://")) {
                 return new PostgresDatabase(url, config.getBoolean("set.replica.identity"));
@@ -88,33 +169,46 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
         } catch (ConfigException e) {
             throw new ConfigException(e.getMessage().replace("database.url", key));
         }
-        throw new ConfigException(key + " must start with postgresql://, mariadb:// or mysql://, followed by user:password@host:port/database");
+        throw new ConfigException(key
+                + " must start with postgresql://, mariadb:// or mysql://, followed by"
+                + " user:password@host:port/database");
     }
 
     private static Map<String, String> renames(AbstractConfig config) {
         Map<String, String> renames = new LinkedHashMap<>();
         for (String entry : config.getList("rename")) {
-            if (!entry.matches("[^=*]+=[^=*.]+(\\.[^=*]+)?|([^=*]+\\.)?\\*=[^=*]+\\.\\*") || renames.put(entry.split("=")[0], entry.split("=")[1]) != null) {
-                throw new ConfigException("rename", entry, "write table=name, table=schema.name or schema.*=schema.*, once for each table");
+            if (!entry.matches("[^=*]+=[^=*.]+(\\.[^=*]+)?|([^=*]+\\.)?\\*=[^=*]+\\.\\*")
+                    || renames.put(entry.split("=")[0], entry.split("=")[1]) != null) {
+                throw new ConfigException(
+                        "rename",
+                        entry,
+                        "write table=name, table=schema.name or schema.*=schema.*, once for each table");
             }
         }
         return renames;
     }
 
     private static List<Rules.ColumnRule> columnRules(AbstractConfig config) {
-        String secret = config.getPassword("mask.secret") == null ? "" : config.getPassword("mask.secret").value();
+        String secret = config.getPassword("mask.secret") == null
+                ? ""
+                : config.getPassword("mask.secret").value();
         List<Rules.ColumnRule> rules = new ArrayList<>();
         for (String entry : config.getList("mask.columns")) {
             if (!entry.matches(".+=(null|redact|hash)")) {
-                throw new ConfigException("mask.columns", entry, "write table.column=null, table.column=redact or table.column=hash");
+                throw new ConfigException(
+                        "mask.columns", entry, "write table.column=null, table.column=redact or table.column=hash");
             }
-            Mask.Kind kind = Mask.Kind.valueOf(entry.substring(entry.lastIndexOf('=') + 1).toUpperCase(Locale.ROOT));
+            Mask.Kind kind = Mask.Kind.valueOf(
+                    entry.substring(entry.lastIndexOf('=') + 1).toUpperCase(Locale.ROOT));
             if (kind == Mask.Kind.HASH && secret.isEmpty()) {
-                throw new ConfigException("masking with hash requires mask.secret, because unkeyed hashes can be reversed by guessing; set mask.secret");
+                throw new ConfigException(
+                        "masking with hash requires mask.secret, because unkeyed hashes can be reversed by guessing;"
+                                + " set mask.secret");
             }
             rules.add(columnRule("mask.columns", entry.substring(0, entry.lastIndexOf('=')), new Mask(kind, secret)));
         }
-        config.getList("exclude.columns").forEach(entry -> rules.add(columnRule("exclude.columns", entry, new Mask(Mask.Kind.EXCLUDE, ""))));
+        config.getList("exclude.columns")
+                .forEach(entry -> rules.add(columnRule("exclude.columns", entry, new Mask(Mask.Kind.EXCLUDE, ""))));
         return rules;
     }
 

@@ -50,11 +50,13 @@ public final class CopyConnector extends SourceConnector {
 
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
-        return Stream.of(CopyTask.READER, CopyTask.WRITER).map(role -> {
-            Map<String, String> config = new HashMap<>(properties);
-            config.put(CopyConfig.ROLE, role);
-            return config;
-        }).toList();
+        return Stream.of(CopyTask.READER, CopyTask.WRITER)
+                .map(role -> {
+                    Map<String, String> config = new HashMap<>(properties);
+                    config.put(CopyConfig.ROLE, role);
+                    return config;
+                })
+                .toList();
     }
 
     @Override
@@ -72,7 +74,9 @@ public final class CopyConnector extends SourceConnector {
         Map<String, ConfigValue> values = CopyConfig.DEFINITION.validateAll(configs);
         if (values.values().stream().allMatch(value -> value.errorMessages().isEmpty())) {
             try {
-                Preflight.of(CopyConfig.of(configs).settings()).problems().forEach(values.get(CopyConfig.SOURCE)::addErrorMessage);
+                Preflight.of(CopyConfig.of(configs).settings())
+                        .problems()
+                        .forEach(values.get(CopyConfig.SOURCE)::addErrorMessage);
             } catch (ConfigException e) {
                 values.get(CopyConfig.SOURCE).addErrorMessage(e.getMessage());
             } finally {
@@ -98,7 +102,9 @@ public final class CopyConnector extends SourceConnector {
         details.put("name", config.name());
         details.put("source", config.settings().source().displayUrl());
         details.put("target", config.settings().target().displayUrl());
-        details.putAll(RunningCopy.find(config.name()).orElseGet(() -> new RunningCopy(config.name())).status());
+        details.putAll(RunningCopy.find(config.name())
+                .orElseGet(() -> new RunningCopy(config.name()))
+                .status());
         return details;
     }
 
@@ -108,7 +114,9 @@ public final class CopyConnector extends SourceConnector {
      */
     public Map<String, Object> connectorSignal(Map<String, String> configs, Map<String, Object> signal) {
         String name = CopyConfig.of(configs).name();
-        return RunningCopy.find(name).orElseThrow(() -> new ConnectException("copy " + name + " is not running; see millrace copy status " + name))
+        return RunningCopy.find(name)
+                .orElseThrow(() ->
+                        new ConnectException("copy " + name + " is not running; see millrace copy status " + name))
                 .start(String.valueOf(signal.get("type")));
     }
 
@@ -128,8 +136,9 @@ public final class CopyConnector extends SourceConnector {
                 source.removeLog();
             } catch (SQLException e) {
                 if (settings.source() instanceof PostgresDatabase) {
-                    warnings.add("unless the copy was cut over, the source still has its slot, which retains WAL (" + Sql.reason(e)
-                            + "); run SELECT pg_drop_replication_slot('" + settings.id() + "'); DROP PUBLICATION " + settings.id());
+                    warnings.add("unless the copy was cut over, the source still has its slot, which retains WAL ("
+                            + Sql.reason(e) + "); run SELECT pg_drop_replication_slot('" + settings.id()
+                            + "'); DROP PUBLICATION " + settings.id());
                 }
             }
             try (Target target = settings.target().openTarget(connections)) {

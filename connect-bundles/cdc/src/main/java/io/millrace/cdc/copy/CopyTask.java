@@ -42,7 +42,8 @@ public final class CopyTask extends SourceTask {
     public void start(Map<String, String> properties) {
         CopyConfig config = CopyConfig.of(properties);
         roleName = properties.get(CopyConfig.ROLE);
-        Map<String, Object> offset = roleName.equals(READER) ? context.offsetStorageReader().offset(LogReader.PARTITION) : null;
+        Map<String, Object> offset =
+                roleName.equals(READER) ? context.offsetStorageReader().offset(LogReader.PARTITION) : null;
         copy = RunningCopy.acquire(config.name());
         role = roleName.equals(READER) ? new LogReader(config, copy, offset) : new TargetWriter(config, copy);
     }
@@ -61,7 +62,9 @@ public final class CopyTask extends SourceTask {
             if (stopped.get()) {
                 return null;
             }
-            String reason = (roleName.equals(READER) ? "cannot read the source's log: " : "cannot write to the target: ") + Sql.reason(e);
+            String reason =
+                    (roleName.equals(READER) ? "cannot read the source's log: " : "cannot write to the target: ")
+                            + Sql.reason(e);
             copy.report(roleName, reason);
             throw new RetriableException(reason);
         }

@@ -43,30 +43,59 @@ final class CopyTopic implements FrameSource, AutoCloseable {
     CopyTopic(CopyConfig config) {
         Map<String, Object> settings = clientSettings(config);
         // If "earliest" skips deleted records, the frames' sequence numbers reveal the gap.
-        settings.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest", "allow.auto.create.topics", false,
-                "max.partition.fetch.bytes", 8 << 20, "max.poll.records", 5_000, "fetch.max.wait.ms", 100));
+        settings.putAll(Map.of(
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest",
+                "allow.auto.create.topics",
+                false,
+                "max.partition.fetch.bytes",
+                8 << 20,
+                "max.poll.records",
+                5_000,
+                "fetch.max.wait.ms",
+                100));
         partition = new TopicPartition(config.topic(), 0);
         consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.assign(List.of(partition));
     }
 
     static void create(CopyConfig config) {
-        Map<String, String> settings = Map.of("cleanup.policy", "delete", "retention.ms", Long.toString(config.retentionMs()), "max.message.bytes", "1048588");
+        Map<String, String> settings = Map.of(
+                "cleanup.policy",
+                "delete",
+                "retention.ms",
+                Long.toString(config.retentionMs()),
+                "max.message.bytes",
+                "1048588");
         NewTopic topic = new NewTopic(config.topic(), Optional.of(1), Optional.empty()).configs(settings);
-        administer(config, "created", TopicExistsException.class, admin -> admin.createTopics(List.of(topic)).all());
+        administer(
+                config,
+                "created",
+                TopicExistsException.class,
+                admin -> admin.createTopics(List.of(topic)).all());
     }
 
     static void delete(CopyConfig config) {
-        administer(config, "deleted", UnknownTopicOrPartitionException.class, admin -> admin.deleteTopics(List.of(config.topic())).all());
+        administer(
+                config,
+                "deleted",
+                UnknownTopicOrPartitionException.class,
+                admin -> admin.deleteTopics(List.of(config.topic())).all());
     }
 
-    private static void administer(CopyConfig config, String verb, Class<? extends Exception> ignored, Function<Admin, Future<Void>> request) {
+    private static void administer(
+            CopyConfig config, String verb, Class<? extends Exception> ignored, Function<Admin, Future<Void>> request) {
         Admin admin = Admin.create(clientSettings(config));
         try {
             request.apply(admin).get(ADMIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             if (!ignored.isInstance(e.getCause())) {
-                throw new ConnectException("topic " + config.topic() + " could not be " + verb + ": " + Objects.requireNonNullElse(e.getCause(), e), e);
+                throw new ConnectException(
+                        "topic " + config.topic() + " could not be " + verb + ": "
+                                + Objects.requireNonNullElse(e.getCause(), e),
+                        e);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -94,8 +123,11 @@ final class CopyTopic implements FrameSource, AutoCloseable {
                     return Frame.decode(frame);
                 }
             } catch (IllegalArgumentException e) {
-                throw new ConnectException("record " + next.offset() + " of topic " + partition.topic() + " was not written by this version of the copy (" + e.getMessage()
-                        + "); delete the topic to take a new snapshot of all tables", e);
+                throw new ConnectException(
+                        "record " + next.offset() + " of topic " + partition.topic()
+                                + " was not written by this version of the copy (" + e.getMessage()
+                                + "); delete the topic to take a new snapshot of all tables",
+                        e);
             }
         }
         return null;

@@ -81,9 +81,14 @@ final class LogReader implements CopyTask.Role {
         long start = System.nanoTime();
         do {
             log.read(frame);
-        } while (!frame.isFull() && (frame.inTransaction() || !frame.hasChanges()) && System.nanoTime() - start < PROGRESS_NANOS / 4);
+        } while (!frame.isFull()
+                && (frame.inTransaction() || !frame.hasChanges())
+                && System.nanoTime() - start < PROGRESS_NANOS / 4);
         long silent = System.nanoTime() - sentNanos;
-        boolean due = frame.isFull() || (!frame.inTransaction() && frame.hasChanges()) || (frame.reached() > position && silent > PROGRESS_NANOS) || silent > HEARTBEAT_NANOS;
+        boolean due = frame.isFull()
+                || (!frame.inTransaction() && frame.hasChanges())
+                || (frame.reached() > position && silent > PROGRESS_NANOS)
+                || silent > HEARTBEAT_NANOS;
         return due ? send() : null;
     }
 
@@ -93,8 +98,12 @@ final class LogReader implements CopyTask.Role {
         String identity = source.identity();
         if (!identity.equals(server) || !source.canResume(position)) {
             if (!server.isEmpty()) {
-                LOG.warn("copy {}: {}; taking a new snapshot of all tables", config.name(),
-                        identity.equals(server) ? "the source no longer has its log from the stored position" : "the source is now a different server");
+                LOG.warn(
+                        "copy {}: {}; taking a new snapshot of all tables",
+                        config.name(),
+                        identity.equals(server)
+                                ? "the source no longer has its log from the stored position"
+                                : "the source is now a different server");
             }
             position = source.startLog();
             server = identity;
@@ -108,7 +117,8 @@ final class LogReader implements CopyTask.Role {
 
     private List<SourceRecord> finish() throws SQLException {
         disconnect();
-        try (Source source = config.settings().source().openSource(config.settings().id(), connections)) {
+        try (Source source =
+                config.settings().source().openSource(config.settings().id(), connections)) {
             source.removeLog();
         }
         finished = true;
@@ -120,7 +130,8 @@ final class LogReader implements CopyTask.Role {
         position = frame.reached();
         sentNanos = System.nanoTime();
         List<byte[]> fragments = Fragments.split(frame.take(epoch, ++sequence));
-        Map<String, Object> offset = Map.of("server", server, "epoch", epoch, "position", position, "sequence", sequence, "finished", finished);
+        Map<String, Object> offset = Map.of(
+                "server", server, "epoch", epoch, "position", position, "sequence", sequence, "finished", finished);
         List<SourceRecord> records = new ArrayList<>();
         for (byte[] fragment : fragments) {
             records.add(new SourceRecord(PARTITION, offset, config.topic(), 0, Schema.BYTES_SCHEMA, fragment));

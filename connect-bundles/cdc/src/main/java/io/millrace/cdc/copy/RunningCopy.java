@@ -101,18 +101,24 @@ final class RunningCopy implements HealthCheck {
             throw new ConfigException("unknown signal type; use verify, repair or cutover");
         }
         if (operation != null && operation.get("state").equals("running")) {
-            throw new ConnectException("copy " + name + " is busy with a " + operation.get("type") + "; wait for it to finish");
+            throw new ConnectException(
+                    "copy " + name + " is busy with a " + operation.get("type") + "; wait for it to finish");
         }
         Applier current = applier;
         if (current == null || !taskErrors.isEmpty()) {
-            throw new ConnectException("copy " + name + " is not running: " + taskErrors.values().stream().findFirst().orElse("it is still starting"));
+            throw new ConnectException("copy " + name + " is not running: "
+                    + taskErrors.values().stream().findFirst().orElse("it is still starting"));
         }
         Map<String, Object> started = Map.of("id", UUID.randomUUID().toString(), "type", type, "state", "running");
         operation = started;
         operationThread = Thread.ofPlatform().name("copy-" + type).daemon().start(() -> {
             Map<String, Object> ended = new LinkedHashMap<>(started);
             try {
-                ended.put("result", type.equals("cutover") ? cutover(current) : new Verification(current).run(type.equals("repair")));
+                ended.put(
+                        "result",
+                        type.equals("cutover")
+                                ? cutover(current)
+                                : new Verification(current).run(type.equals("repair")));
                 ended.put("state", "done");
             } catch (SQLException | InterruptedException | RuntimeException | Error e) {
                 ended.putAll(Map.of("state", "failed", "error", Sql.reason(e)));
@@ -125,7 +131,8 @@ final class RunningCopy implements HealthCheck {
     private Map<String, Object> cutover(Applier current) throws SQLException, InterruptedException {
         Map<String, Object> result = new Cutover(current).run();
         if (isFinished() && !logRemoved.await(1, TimeUnit.MINUTES)) {
-            throw new SQLException("the target is ready, but the source still has the slot; the copy keeps trying to remove it");
+            throw new SQLException(
+                    "the target is ready, but the source still has the slot; the copy keeps trying to remove it");
         }
         return result;
     }
@@ -137,13 +144,24 @@ final class RunningCopy implements HealthCheck {
         if (current != null) {
             problems.addAll(current.problems());
         }
-        status.put("state", !problems.isEmpty() ? "stalled" : current == null ? "starting" : switch (current.phase()) {
-            case COPYING -> current.isSettled() ? "streaming" : current.tables().isEmpty() ? "starting" : "snapshot";
-            case CUTTING_OVER -> "cutting_over";
-            case FINISHED -> "finished";
-        });
+        status.put(
+                "state",
+                !problems.isEmpty()
+                        ? "stalled"
+                        : current == null
+                                ? "starting"
+                                : switch (current.phase()) {
+                                    case COPYING ->
+                                        current.isSettled()
+                                                ? "streaming"
+                                                : current.tables().isEmpty() ? "starting" : "snapshot";
+                                    case CUTTING_OVER -> "cutting_over";
+                                    case FINISHED -> "finished";
+                                });
         status.put("healthy", problems.isEmpty() && (current == null || current.incompleteTables() == 0));
-        status.put("lag_seconds", current == null || !taskErrors.isEmpty() ? null : current.lag().toSeconds());
+        status.put(
+                "lag_seconds",
+                current == null || !taskErrors.isEmpty() ? null : current.lag().toSeconds());
         status.put("problems", problems);
         status.put("tables", current == null ? List.of() : current.tables());
         status.put("operation", operation);
@@ -156,8 +174,11 @@ final class RunningCopy implements HealthCheck {
         Applier current = applier;
         List<String> problems = new ArrayList<>(current == null ? List.of() : current.problems());
         if (current != null && current.incompleteTables() > 0) {
-            problems.add(current.incompleteTables() + " table(s) failed or have rejected rows; see millrace copy status " + name);
+            problems.add(current.incompleteTables()
+                    + " table(s) failed or have rejected rows; see millrace copy status " + name);
         }
-        return problems.stream().map(problem -> new Finding("copy", name, State.DEGRADED, problem)).toList();
+        return problems.stream()
+                .map(problem -> new Finding("copy", name, State.DEGRADED, problem))
+                .toList();
     }
 }

@@ -15,8 +15,13 @@ public final class EscapedTopicNames extends AbstractTopicNamingStrategy<DataCol
     @Override
     public String dataChangeTopic(DataCollectionId id) {
         return topicNames.computeIfAbsent(id, _ -> {
-            List<String> parts = id.parts().stream().filter(part -> part != null && !part.isEmpty()).map(TableTopics::escape).toList();
-            return sanitizedTopicName(prefix + delimiter + String.join(delimiter, parts.subList(Math.max(0, parts.size() - 2), parts.size())));
+            List<String> parts = id.parts().stream()
+                    .filter(part -> part != null && !part.isEmpty())
+                    .map(TableTopics::escape)
+                    .toList();
+            return sanitizedTopicName(prefix
+                    + delimiter
+                    + String.join(delimiter, parts.subList(Math.max(0, parts.size() - 2), parts.size())));
         });
     }
 }

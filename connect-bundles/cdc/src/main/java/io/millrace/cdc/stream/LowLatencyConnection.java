@@ -36,7 +36,8 @@ final class LowLatencyConnection implements ReplicationConnection {
     }
 
     @Override
-    public ReplicationStream startStreaming(Lsn from, WalPositionLocator position) throws SQLException, InterruptedException {
+    public ReplicationStream startStreaming(Lsn from, WalPositionLocator position)
+            throws SQLException, InterruptedException {
         return new LowLatencyStream(connection.startStreaming(from, position), socket(), betweenMessages);
     }
 
@@ -44,9 +45,12 @@ final class LowLatencyConnection implements ReplicationConnection {
     private StreamSocket socket() throws SQLException {
         BaseConnection driver = ((JdbcConnection) connection).connection().unwrap(BaseConnection.class);
         try {
-            return StreamSocket.underlying(((PGStream) streamField().get(driver.getQueryExecutor())).getSocket()).orElse(null);
+            return StreamSocket.underlying(((PGStream) streamField().get(driver.getQueryExecutor())).getSocket())
+                    .orElse(null);
         } catch (ReflectiveOperationException e) {
-            LOG.warn("cannot access the PostgreSQL driver's socket, so changes are polled every few milliseconds: {}", e.toString());
+            LOG.warn(
+                    "cannot access the PostgreSQL driver's socket, so changes are polled every few milliseconds: {}",
+                    e.toString());
             return null;
         }
     }

@@ -12,6 +12,7 @@ final class LowLatencyStream implements ReplicationStream {
 
     /** Debezium sends heartbeats and checks for a stop between two waits. */
     private static final int WAIT_MS = 50;
+
     private static final int POLL_INTERVAL_MS = 2;
 
     private final ReplicationStream stream;

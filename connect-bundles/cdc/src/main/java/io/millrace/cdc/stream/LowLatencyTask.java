@@ -29,7 +29,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 public final class LowLatencyTask extends PostgresConnectorTask {
 
     // Written by the starting thread; read by the streaming thread, which starts concurrently.
-    private volatile Consumer<ReplicationStream> signals = _ -> { };
+    private volatile Consumer<ReplicationStream> signals = _ -> {};
     /** Used by the committing thread only. */
     private Map<String, ?> latest;
     // Written by the committing thread; read by the thread that acknowledges the LSN to the server.
@@ -40,13 +40,16 @@ public final class LowLatencyTask extends PostgresConnectorTask {
     public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration config) {
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started = super.start(config);
         StreamSignals channel = StreamSignals.of(this);
-        started.getSignalProcessor(null).ifPresent(processor -> signals = stream -> channel.process(processor, () -> lastReceivedLsn(stream)));
+        started.getSignalProcessor(null)
+                .ifPresent(processor -> signals = stream -> channel.process(processor, () -> lastReceivedLsn(stream)));
         return started;
     }
 
     @Override
-    protected ReplicationConnection buildReplicationConnection(PostgresConnection metadata, PostgresSchema schema, PostgresConnectorConfig config) throws SQLException {
-        return new LowLatencyConnection(super.buildReplicationConnection(metadata, schema, config), stream -> signals.accept(stream));
+    protected ReplicationConnection buildReplicationConnection(
+            PostgresConnection metadata, PostgresSchema schema, PostgresConnectorConfig config) throws SQLException {
+        return new LowLatencyConnection(
+                super.buildReplicationConnection(metadata, schema, config), stream -> signals.accept(stream));
     }
 
     private static long lastReceivedLsn(ReplicationStream stream) {
@@ -76,11 +79,14 @@ public final class LowLatencyTask extends PostgresConnectorTask {
     }
 
     @Override
-    protected Offsets<PostgresPartition, PostgresOffsetContext> getPreviousOffsets(Partition.Provider<PostgresPartition> provider,
-            OffsetContext.Loader<PostgresOffsetContext> loader) {
-        PostgresPartition partition = new SharedPartition(provider.getPartitions().iterator().next());
+    protected Offsets<PostgresPartition, PostgresOffsetContext> getPreviousOffsets(
+            Partition.Provider<PostgresPartition> provider, OffsetContext.Loader<PostgresOffsetContext> loader) {
+        PostgresPartition partition =
+                new SharedPartition(provider.getPartitions().iterator().next());
         Map<String, ?> known = committed;
         // A start must read the offset store, which may be ahead of the last commit that this task has seen.
-        return known == null || acknowledgingThread != Thread.currentThread() ? super.getPreviousOffsets(() -> Set.of(partition), loader) : Offsets.of(partition, loader.load(known));
+        return known == null || acknowledgingThread != Thread.currentThread()
+                ? super.getPreviousOffsets(() -> Set.of(partition), loader)
+                : Offsets.of(partition, loader.load(known));
     }
 }

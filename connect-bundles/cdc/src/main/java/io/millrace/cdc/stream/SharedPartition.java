@@ -10,7 +10,9 @@ final class SharedPartition extends PostgresPartition {
     private final Map<String, String> source;
 
     SharedPartition(PostgresPartition original) {
-        super(original.getSourcePartition().get("server"), original.getLoggingContext().get(LoggingContext.DATABASE_NAME));
+        super(
+                original.getSourcePartition().get("server"),
+                original.getLoggingContext().get(LoggingContext.DATABASE_NAME));
         source = original.getSourcePartition();
     }
 

@@ -25,11 +25,16 @@ public final class StreamSignals implements SignalChannelReader {
     private volatile Thread processingThread;
     /** Used only by the thread that processes signals. */
     private long receivedLsn;
+
     private volatile boolean usesSignalThread;
 
     public static StreamSignals of(BaseSourceTask<?, ?> task) {
-        return task.getAvailableSignalChannels().stream().filter(StreamSignals.class::isInstance).map(StreamSignals.class::cast).findFirst()
-                .orElseThrow(() -> new IllegalStateException("META-INF/services does not list " + StreamSignals.class.getName()));
+        return task.getAvailableSignalChannels().stream()
+                .filter(StreamSignals.class::isInstance)
+                .map(StreamSignals.class::cast)
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException("META-INF/services does not list " + StreamSignals.class.getName()));
     }
 
     /** Queues a signal. Callable from any thread. */
@@ -85,7 +90,9 @@ public final class StreamSignals implements SignalChannelReader {
     public List<SignalRecord> read() {
         List<SignalRecord> signals = new ArrayList<>();
         if (usesSignalThread || processingThread == Thread.currentThread()) {
-            for (PendingSignal first = pending.peek(); first != null && (usesSignalThread || first.lsn <= receivedLsn); first = pending.peek()) {
+            for (PendingSignal first = pending.peek();
+                    first != null && (usesSignalThread || first.lsn <= receivedLsn);
+                    first = pending.peek()) {
                 signals.add(first.signal);
                 pending.remove(first);
             }

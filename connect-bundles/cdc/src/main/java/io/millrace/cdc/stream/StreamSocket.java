@@ -32,8 +32,11 @@ final class StreamSocket extends Socket {
 
     /** Finds the socket underlying the driver's socket, which is a wrapper when TLS is used. */
     static Optional<StreamSocket> underlying(Socket driverSocket) {
-        return OPEN.stream().filter(socket -> socket == driverSocket || driverSocket.getLocalSocketAddress().equals(socket.getLocalSocketAddress())
-                && driverSocket.getRemoteSocketAddress().equals(socket.getRemoteSocketAddress())).findFirst();
+        return OPEN.stream()
+                .filter(socket -> socket == driverSocket
+                        || driverSocket.getLocalSocketAddress().equals(socket.getLocalSocketAddress())
+                                && driverSocket.getRemoteSocketAddress().equals(socket.getRemoteSocketAddress()))
+                .findFirst();
     }
 
     @Override

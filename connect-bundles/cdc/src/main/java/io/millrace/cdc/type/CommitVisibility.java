@@ -17,9 +17,11 @@ final class CommitVisibility {
     private static final Logger LOG = LoggerFactory.getLogger(CommitVisibility.class);
     /** The WAL has only the lower 32 bits of a transaction id. The full id is the match nearest to the newest id. */
     private static final String VISIBLE = """
-            SELECT txid_visible_in_snapshot(newest + (? - newest)::bit(32)::int, seen) FROM txid_current_snapshot() seen, txid_snapshot_xmax(seen) newest""";
+        SELECT txid_visible_in_snapshot(newest + (? - newest)::bit(32)::int, seen) FROM txid_current_snapshot() seen, txid_snapshot_xmax(seen) newest\
+        """;
     /** The wait is limited because the standby that the commit waits for may be this connector. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private long awaited = -1;
@@ -28,7 +30,9 @@ final class CommitVisibility {
         long startNanos = System.nanoTime();
         while (transaction != awaited && !isVisible(connection, transaction)) {
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-                LOG.warn("transaction {} is waiting for a synchronous standby, so rows whose keys it changed are sent without their TOAST values; run millrace capture snapshot to resend them",
+                LOG.warn(
+                        "transaction {} is waiting for a synchronous standby, so rows whose keys it changed are sent"
+                                + " without their TOAST values; run millrace capture snapshot to resend them",
                         transaction);
                 break;
             }

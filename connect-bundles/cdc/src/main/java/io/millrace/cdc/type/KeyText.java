@@ -20,7 +20,9 @@ final class KeyText {
     static String of(Schema schema, Object value) {
         return switch (value) {
             case BigDecimal number -> number.toPlainString();
-            case Struct number when VariableScaleDecimal.LOGICAL_NAME.equals(schema.name()) -> VariableScaleDecimal.toLogical(number).toString();
+            case Struct number
+            when VariableScaleDecimal.LOGICAL_NAME.equals(schema.name()) ->
+                VariableScaleDecimal.toLogical(number).toString();
             case ByteBuffer bytes -> of(schema, Utils.toArray(bytes));
             case byte[] bytes -> "\\x" + HexFormat.of().formatHex(bytes);
             case String digits when ColumnConverter.HEX.equals(schema.name()) -> "\\x" + digits;
@@ -33,10 +35,14 @@ final class KeyText {
     /** Formats dates and timestamps. A column without a time zone ignores the zone in the text. */
     private static String formatNumber(String logicalType, Number number) {
         return switch (logicalType) {
-            case "io.debezium.time.Date" -> LocalDate.ofEpochDay(number.longValue()).toString();
-            case "io.debezium.time.Timestamp" -> Instant.ofEpochMilli(number.longValue()).toString();
-            case "io.debezium.time.MicroTimestamp" -> Instant.EPOCH.plus(number.longValue(), ChronoUnit.MICROS).toString();
-            case "io.debezium.time.NanoTimestamp" -> Instant.EPOCH.plusNanos(number.longValue()).toString();
+            case "io.debezium.time.Date" ->
+                LocalDate.ofEpochDay(number.longValue()).toString();
+            case "io.debezium.time.Timestamp" ->
+                Instant.ofEpochMilli(number.longValue()).toString();
+            case "io.debezium.time.MicroTimestamp" ->
+                Instant.EPOCH.plus(number.longValue(), ChronoUnit.MICROS).toString();
+            case "io.debezium.time.NanoTimestamp" ->
+                Instant.EPOCH.plusNanos(number.longValue()).toString();
             default -> number.toString();
         };
     }

@@ -39,6 +39,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
     private static final Set<String> UNDEFINED_OBJECT_STATES = Set.of("3F000", "42P01", "42703");
     /** The SQLSTATE class for a value that is invalid for its column's type. */
     private static final String DATA_EXCEPTION_CLASS = "22";
+
     private static final String NAME = "millrace";
     private static final int MAX_PLACEHOLDER_LENGTH = 200;
 
@@ -64,7 +65,8 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
 
     @Override
     public void injectBeanRegistry(BeanRegistry beans) {
-        PostgresConnectorConfig config = beans.lookupByName(StandardBeanNames.CONNECTOR_CONFIG, PostgresConnectorConfig.class);
+        PostgresConnectorConfig config =
+                beans.lookupByName(StandardBeanNames.CONNECTOR_CONFIG, PostgresConnectorConfig.class);
         tables = beans.lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
         database = beans.lookupByName(StandardBeanNames.JDBC_CONNECTION, PostgresConnection.class);
         databaseName = config.databaseName();
@@ -75,11 +77,17 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
 
     @Override
     public void apply(Object key, Struct change) {
-        if (!(key instanceof Struct row) || change.schema().field("op") == null || !"c".equals(change.getString("op"))) {
+        if (!(key instanceof Struct row)
+                || change.schema().field("op") == null
+                || !"c".equals(change.getString("op"))) {
             return;
         }
         Struct after = change.getStruct("after");
-        List<Field> missing = after == null ? List.of() : after.schema().fields().stream().filter(field -> isMissing(after.get(field))).toList();
+        List<Field> missing = after == null
+                ? List.of()
+                : after.schema().fields().stream()
+                        .filter(field -> isMissing(after.get(field)))
+                        .toList();
         if (missing.isEmpty()) {
             return;
         }
@@ -93,7 +101,8 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         Object[] current = table == null ? null : read(table, row, source.getInt64("txId"));
         if (current != null) {
             Struct fullRow = tables.schemaFor(id).valueFromColumnData(current);
-            missing.stream().filter(field -> field.schema().isOptional() || fullRow.getWithoutDefault(field.name()) != null)
+            missing.stream()
+                    .filter(field -> field.schema().isOptional() || fullRow.getWithoutDefault(field.name()) != null)
                     .forEach(field -> after.put(field, fullRow.getWithoutDefault(field.name())));
         }
     }
@@ -101,7 +110,9 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
     /** A real value that resembles the placeholder is read again, which is harmless. */
     private boolean isMissing(Object value) {
         return switch (value) {
-            case String text -> text.length() < MAX_PLACEHOLDER_LENGTH && (text.contains(placeholder) || text.contains(escapedPlaceholder));
+            case String text ->
+                text.length() < MAX_PLACEHOLDER_LENGTH
+                        && (text.contains(placeholder) || text.contains(escapedPlaceholder));
             case ByteBuffer bytes -> bytes.equals(placeholderBytes);
             case byte[] bytes -> ByteBuffer.wrap(bytes).equals(placeholderBytes);
             case Exact exact -> exact.text().equals(placeholder);
@@ -124,11 +135,17 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
             String state = String.valueOf(e.getSQLState());
             if (UNDEFINED_OBJECT_STATES.contains(state) || state.startsWith(DATA_EXCEPTION_CLASS)) {
                 // A retry would fail too, and would block all later changes forever.
-                LOG.warn("a row of {} whose key was changed is sent without its TOAST values, because the lookup failed (SQLSTATE {}); run millrace capture snapshot to resend them",
-                        table.id(), state);
+                LOG.warn(
+                        "a row of {} whose key was changed is sent without its TOAST values, because the lookup failed"
+                                + " (SQLSTATE {}); run millrace capture snapshot to resend them",
+                        table.id(),
+                        state);
                 return null;
             }
-            throw new DebeziumException("cannot read the TOAST values of a row of " + table.id() + " whose key was changed: " + e.getMessage(), e);
+            throw new DebeziumException(
+                    "cannot read the TOAST values of a row of " + table.id() + " whose key was changed: "
+                            + e.getMessage(),
+                    e);
         }
     }
 
@@ -137,7 +154,8 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
             visibility.await(database.connection(), transaction);
         }
         List<Field> columns = key.schema().fields();
-        String sql = "SELECT * FROM " + quoted(table.id().schema()) + "." + quoted(table.id().table()) + " WHERE "
+        String sql = "SELECT * FROM " + quoted(table.id().schema()) + "."
+                + quoted(table.id().table()) + " WHERE "
                 + columns.stream().map(column -> quoted(column.name()) + " = ?").collect(Collectors.joining(" AND "));
         try (PreparedStatement query = database.connection().prepareStatement(sql)) {
             for (int i = 0; i < columns.size(); i++) {

@@ -32,7 +32,8 @@ public final class UncheckedStruct extends Struct {
 
     private static VarHandle values() {
         try {
-            return MethodHandles.privateLookupIn(Struct.class, MethodHandles.lookup()).findVarHandle(Struct.class, "values", Object[].class);
+            return MethodHandles.privateLookupIn(Struct.class, MethodHandles.lookup())
+                    .findVarHandle(Struct.class, "values", Object[].class);
         } catch (ReflectiveOperationException _) {
             return null;
         }

@@ -33,7 +33,10 @@ class ChangeEventQueueTest {
     }
 
     private static ChangeEventQueue.Builder<Event> queue() {
-        return new ChangeEventQueue.Builder<Event>().pollInterval(Duration.ofMinutes(10)).maxBatchSize(100).maxQueueSize(200)
+        return new ChangeEventQueue.Builder<Event>()
+                .pollInterval(Duration.ofMinutes(10))
+                .maxBatchSize(100)
+                .maxQueueSize(200)
                 .loggingContextSupplier(() -> LoggingContext.forConnector("test", "test", "test"));
     }
 
@@ -66,24 +69,33 @@ class ChangeEventQueueTest {
         for (int round = 0; round < 20; round++) {
             int producers = 1 + random.nextInt(3);
             int each = 1 + random.nextInt(3_000);
-            ChangeEventQueue<Event> queue = queue().maxBatchSize(1 + random.nextInt(50)).maxQueueSize(1 + random.nextInt(100))
-                    .maxQueueSizeInBytes(random.nextInt(3) * 700L).build();
-            List<List<Integer>> polled = IntStream.range(0, producers).<List<Integer>>mapToObj(_ -> new ArrayList<>()).toList();
+            ChangeEventQueue<Event> queue = queue().maxBatchSize(1 + random.nextInt(50))
+                    .maxQueueSize(1 + random.nextInt(100))
+                    .maxQueueSizeInBytes(random.nextInt(3) * 700L)
+                    .build();
+            List<List<Integer>> polled = IntStream.range(0, producers)
+                    .<List<Integer>>mapToObj(_ -> new ArrayList<>())
+                    .toList();
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                List<Callable<Void>> writing = IntStream.range(0, producers).<Callable<Void>>mapToObj(producer -> () -> {
-                    for (int i = 0; i < each; i++) {
-                        queue.enqueue(new Event(producer, i));
-                    }
-                    return null;
-                }).toList();
+                List<Callable<Void>> writing = IntStream.range(0, producers)
+                        .<Callable<Void>>mapToObj(producer -> () -> {
+                            for (int i = 0; i < each; i++) {
+                                queue.enqueue(new Event(producer, i));
+                            }
+                            return null;
+                        })
+                        .toList();
                 writing.forEach(threads::submit);
-                for (int left = producers * each; left > 0;) {
+                for (int left = producers * each; left > 0; ) {
                     List<Event> events = queue.poll();
                     events.forEach(event -> polled.get(event.producer()).add(event.number()));
                     left -= events.size();
                 }
             }
-            assertThat(polled).as("seed %d, round %d", seed, round).allMatch(numbers -> numbers.equals(IntStream.range(0, each).boxed().toList()));
+            assertThat(polled)
+                    .as("seed %d, round %d", seed, round)
+                    .allMatch(numbers ->
+                            numbers.equals(IntStream.range(0, each).boxed().toList()));
             assertThat(queue.remainingCapacity()).isEqualTo(queue.totalCapacity());
             assertThat(queue.currentQueueSizeInBytes()).isZero();
         }

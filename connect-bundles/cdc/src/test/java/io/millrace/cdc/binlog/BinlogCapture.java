@@ -32,17 +32,22 @@ final class BinlogCapture {
 
     BinlogCapture start() {
         ClassLoader loader = getClass().getClassLoader();
-        OffsetStorageReader reader = (OffsetStorageReader) Proxy.newProxyInstance(loader, new Class<?>[] {OffsetStorageReader.class}, (_, method, arguments) -> {
-            if (method.getName().equals("offset")) {
-                return offsets.get(arguments[0]);
-            }
-            Map<Object, Object> found = new HashMap<>();
-            ((Iterable<?>) arguments[0]).forEach(partition -> found.put(partition, offsets.get(partition)));
-            return found;
-        });
+        OffsetStorageReader reader = (OffsetStorageReader) Proxy.newProxyInstance(
+                loader, new Class<?>[] {OffsetStorageReader.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("offset")) {
+                        return offsets.get(arguments[0]);
+                    }
+                    Map<Object, Object> found = new HashMap<>();
+                    ((Iterable<?>) arguments[0]).forEach(partition -> found.put(partition, offsets.get(partition)));
+                    return found;
+                });
         task = new BinlogSourceTask();
-        task.initialize((SourceTaskContext) Proxy.newProxyInstance(loader, new Class<?>[] {SourceTaskContext.class},
-                (_, method, _) -> method.getName().equals("offsetStorageReader") ? reader : method.getName().equals("configs") ? settings : null));
+        task.initialize((SourceTaskContext) Proxy.newProxyInstance(
+                loader,
+                new Class<?>[] {SourceTaskContext.class},
+                (_, method, _) -> method.getName().equals("offsetStorageReader")
+                        ? reader
+                        : method.getName().equals("configs") ? settings : null));
         task.start(settings);
         return this;
     }
@@ -93,7 +98,9 @@ final class BinlogCapture {
             offsets.put(record.sourcePartition(), record.sourceOffset());
         }
         task.commitRecord(record, null);
-        if (record.topic() != null && record.key() instanceof Struct key && key.schema().field("id") != null) {
+        if (record.topic() != null
+                && record.key() instanceof Struct key
+                && key.schema().field("id") != null) {
             records.add(record);
             Struct after = record.value() == null ? null : ((Struct) record.value()).getStruct("after");
             if (after == null) {

@@ -20,6 +20,7 @@ class BinlogGapsIT {
 
     @TempDir
     private static Path directory;
+
     private static MariaDb server;
 
     private BinlogCapture capture;
@@ -27,7 +28,10 @@ class BinlogGapsIT {
     @BeforeAll
     static void startServer() throws Exception {
         server = MariaDb.start(directory);
-        server.run("CREATE DATABASE shop CHARACTER SET utf8mb4", "CREATE USER reader@'%'", "GRANT SELECT, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO reader@'%'");
+        server.run(
+                "CREATE DATABASE shop CHARACTER SET utf8mb4",
+                "CREATE USER reader@'%'",
+                "GRANT SELECT, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO reader@'%'");
     }
 
     @AfterAll
@@ -47,8 +51,19 @@ class BinlogGapsIT {
     @Test
     void anXaTransactionThatIsRolledBackIsUndone() throws Exception {
         start("xa", "(id int PRIMARY KEY, note text)");
-        server.run("XA START 'a'", "INSERT INTO shop.xa VALUES (3, 'c')", "UPDATE shop.xa SET note = 'x'", "DELETE FROM shop.xa WHERE id = 2", "XA END 'a'", "XA PREPARE 'a'",
-                "XA ROLLBACK 'a'", "XA START 'b'", "INSERT INTO shop.xa VALUES (4, 'd')", "XA END 'b'", "XA PREPARE 'b'", "XA COMMIT 'b'");
+        server.run(
+                "XA START 'a'",
+                "INSERT INTO shop.xa VALUES (3, 'c')",
+                "UPDATE shop.xa SET note = 'x'",
+                "DELETE FROM shop.xa WHERE id = 2",
+                "XA END 'a'",
+                "XA PREPARE 'a'",
+                "XA ROLLBACK 'a'",
+                "XA START 'b'",
+                "INSERT INTO shop.xa VALUES (4, 'd')",
+                "XA END 'b'",
+                "XA PREPARE 'b'",
+                "XA COMMIT 'b'");
         capture.runUntil(() -> capture.copy().containsKey(4));
         assertThat(capture.copy()).isEqualTo(Map.of(1, "a", 2, "b", 4, "d"));
     }
@@ -56,7 +71,11 @@ class BinlogGapsIT {
     @Test
     void onlyTheCurrentRowsOfASystemVersionedTableAreCaptured() throws Exception {
         start("versioned", "(id int PRIMARY KEY, note text) WITH SYSTEM VERSIONING");
-        server.run("UPDATE shop.versioned SET note = 'c'", "DELETE FROM shop.versioned WHERE id = 2", "DELETE HISTORY FROM shop.versioned", "INSERT INTO shop.versioned VALUES (3, 'd')");
+        server.run(
+                "UPDATE shop.versioned SET note = 'c'",
+                "DELETE FROM shop.versioned WHERE id = 2",
+                "DELETE HISTORY FROM shop.versioned",
+                "INSERT INTO shop.versioned VALUES (3, 'd')");
         capture.runUntil(() -> capture.copy().containsKey(3));
         assertThat(capture.copy()).isEqualTo(Map.of(1, "c", 3, "d"));
     }
@@ -65,14 +84,19 @@ class BinlogGapsIT {
     void rowsChangedByAlterTableWhileTheConnectorWasStoppedAreResent() throws Exception {
         start("altered", "(id int PRIMARY KEY, note text)");
         capture.stop();
-        server.run("ALTER TABLE shop.altered DROP note, ADD spare int", "ALTER TABLE shop.altered ADD note varchar(9) NOT NULL DEFAULT 'open'", "ALTER TABLE shop.altered DROP spare");
+        server.run(
+                "ALTER TABLE shop.altered DROP note, ADD spare int",
+                "ALTER TABLE shop.altered ADD note varchar(9) NOT NULL DEFAULT 'open'",
+                "ALTER TABLE shop.altered DROP spare");
         capture.start().runUntil(() -> capture.copy().equals(Map.of(1, "open", 2, "open")));
     }
 
     @Test
     void aStatementThatDebeziumCannotParseDoesNotStopTheCaptureOfOtherTables() throws Exception {
         start("beside", "(id int PRIMARY KEY, note text)");
-        server.run("CREATE TABLE shop.visits (id int PRIMARY KEY, address inet6)", "CREATE TABLE shop.odd (a mariadb_schema.date, b text COMPRESSED=zlib)",
+        server.run(
+                "CREATE TABLE shop.visits (id int PRIMARY KEY, address inet6)",
+                "CREATE TABLE shop.odd (a mariadb_schema.date, b text COMPRESSED=zlib)",
                 "INSERT INTO shop.beside VALUES (3, 'c')");
         capture.runUntil(() -> capture.copy().containsKey(3));
         capture.stop();
@@ -85,7 +109,11 @@ class BinlogGapsIT {
         server.run("CREATE TABLE shop.parent (id int PRIMARY KEY)");
         start("child", "(id int PRIMARY KEY, note text, parent int REFERENCES shop.parent (id) ON DELETE CASCADE)");
         assertThat(capture.warnings()).singleElement().asString().contains("shop.child", "CASCADE");
-        server.run("TRUNCATE shop.child", "SET binlog_format = 'STATEMENT'", "INSERT INTO shop.child VALUES (5, 'e', NULL)", "SET binlog_format = 'ROW'",
+        server.run(
+                "TRUNCATE shop.child",
+                "SET binlog_format = 'STATEMENT'",
+                "INSERT INTO shop.child VALUES (5, 'e', NULL)",
+                "SET binlog_format = 'ROW'",
                 "INSERT INTO shop.child VALUES (6, 'f', NULL)");
         capture.runUntil(() -> capture.copy().containsKey(6));
         assertThat(String.join("\n", capture.warnings())).contains("TRUNCATE of shop.child", "binlog_format");
@@ -93,7 +121,10 @@ class BinlogGapsIT {
 
     @Test
     void aCompressedLogAndTablesThatWouldShareATopicAreRejected() throws Exception {
-        server.run("CREATE TABLE shop.订单 (id int PRIMARY KEY, note text)", "CREATE TABLE shop.用户 LIKE shop.订单", "INSERT INTO shop.订单 VALUES (1, 'a')");
+        server.run(
+                "CREATE TABLE shop.订单 (id int PRIMARY KEY, note text)",
+                "CREATE TABLE shop.用户 LIKE shop.订单",
+                "INSERT INTO shop.订单 VALUES (1, 'a')");
         Map<String, String> settings = settings("names");
         settings.put(BinlogConfig.TABLES, "订单,用户");
         assertThat(problems(settings)).contains("shop.订单", "shop.用户", "topic.name.escape=true");
@@ -108,18 +139,36 @@ class BinlogGapsIT {
     }
 
     private void start(String table, String definition) throws Exception {
-        server.run("CREATE TABLE shop." + table + " " + definition, "INSERT INTO shop." + table + " (id, note) VALUES (1, 'a'), (2, 'b')");
+        server.run(
+                "CREATE TABLE shop." + table + " " + definition,
+                "INSERT INTO shop." + table + " (id, note) VALUES (1, 'a'), (2, 'b')");
         capture = new BinlogCapture(settings(table)).start();
         capture.take(2);
     }
 
     /** Returns settings for a user without the RELOAD privilege. */
     private static Map<String, String> settings(String table) {
-        return new HashMap<>(Map.of("name", table, "topic.prefix", table, BinlogConfig.URL, server.url("reader", "shop"), BinlogConfig.TABLES, table, "snapshot.locking.mode", "none",
-                "schema.history.internal", "io.debezium.storage.file.history.FileSchemaHistory", "schema.history.internal.file.filename", directory.resolve(table + ".history").toString()));
+        return new HashMap<>(Map.of(
+                "name",
+                table,
+                "topic.prefix",
+                table,
+                BinlogConfig.URL,
+                server.url("reader", "shop"),
+                BinlogConfig.TABLES,
+                table,
+                "snapshot.locking.mode",
+                "none",
+                "schema.history.internal",
+                "io.debezium.storage.file.history.FileSchemaHistory",
+                "schema.history.internal.file.filename",
+                directory.resolve(table + ".history").toString()));
     }
 
     private static String problems(Map<String, String> settings) {
-        return new BinlogSourceConnector().validate(settings).configValues().stream().flatMap(value -> value.errorMessages().stream()).collect(Collectors.joining());
+        return new BinlogSourceConnector()
+                .validate(settings).configValues().stream()
+                        .flatMap(value -> value.errorMessages().stream())
+                        .collect(Collectors.joining());
     }
 }

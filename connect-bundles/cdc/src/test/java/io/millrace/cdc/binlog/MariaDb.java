@@ -34,16 +34,36 @@ final class MariaDb implements AutoCloseable {
         assumeTrue(Files.isExecutable(SERVER), "MariaDB is not installed (Debian's package mariadb-server)");
         Path data = directory.resolve("mariadb");
         String user = "--user=" + System.getProperty("user.name");
-        run(directory, "mariadb-install-db", "--no-defaults", user, "--datadir=" + data, "--auth-root-authentication-method=normal", "--skip-test-db");
+        run(
+                directory,
+                "mariadb-install-db",
+                "--no-defaults",
+                user,
+                "--datadir=" + data,
+                "--auth-root-authentication-method=normal",
+                "--skip-test-db");
         int port = FreePort.find();
-        Process process = new ProcessBuilder(SERVER.toString(), "--no-defaults", user, "--datadir=" + data, "--port=" + port, "--bind-address=127.0.0.1", "--socket=" + data.resolve("s"),
-                "--log-bin=log", "--binlog-format=ROW", "--server-id=1").redirectErrorStream(true).redirectOutput(directory.resolve("mariadb.log").toFile()).start();
+        Process process = new ProcessBuilder(
+                        SERVER.toString(),
+                        "--no-defaults",
+                        user,
+                        "--datadir=" + data,
+                        "--port=" + port,
+                        "--bind-address=127.0.0.1",
+                        "--socket=" + data.resolve("s"),
+                        "--log-bin=log",
+                        "--binlog-format=ROW",
+                        "--server-id=1")
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("mariadb.log").toFile())
+                .start();
         MariaDb server = new MariaDb(process, port);
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!server.isReachable()) {
             if (System.nanoTime() > end || !process.isAlive()) {
                 process.destroyForcibly();
-                throw new AssertionError("MariaDB did not start: " + Files.readString(directory.resolve("mariadb.log")));
+                throw new AssertionError(
+                        "MariaDB did not start: " + Files.readString(directory.resolve("mariadb.log")));
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
@@ -52,7 +72,12 @@ final class MariaDb implements AutoCloseable {
 
     private static void run(Path directory, String... command) throws IOException, InterruptedException {
         Path output = directory.resolve("install.log");
-        if (new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor() != 0) {
+        if (new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start()
+                        .waitFor()
+                != 0) {
             throw new AssertionError(String.join(" ", command) + " failed: " + Files.readString(output));
         }
     }
@@ -71,7 +96,8 @@ final class MariaDb implements AutoCloseable {
     }
 
     void run(String... statements) throws SQLException {
-        try (Connection connection = DriverManager.getConnection("jdbc:mariadb://127.0.0.1:" + port + "/", "root", ""); Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection("jdbc:mariadb://127.0.0.1:" + port + "/", "root", "");
+                Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
             }

@@ -19,7 +19,9 @@ class ResendsTest {
         resends.add(TABLE);
         assertThat(resends.request(0)).containsExactly(TABLE);
         resends.markRead(TABLE.toString());
-        assertThat(restarted(resends).request(0)).as("its rows may still be queued").containsExactly(TABLE);
+        assertThat(restarted(resends).request(0))
+                .as("its rows may still be queued")
+                .containsExactly(TABLE);
         resends.addToOffsets(List.of());
         resends.addToOffsets(List.of());
         assertThat(restarted(resends).request(0)).isEmpty();
@@ -40,7 +42,10 @@ class ResendsTest {
 
     private static Resends restarted(Resends resends) {
         Resends restarted = new Resends(100);
-        restarted.restore(new HashMap<>(resends.addToOffsets(List.of(new SourceRecord(Map.of(), Map.of("pos", 4), "t", null, null))).getFirst().sourceOffset()));
+        restarted.restore(new HashMap<>(
+                resends.addToOffsets(List.of(new SourceRecord(Map.of(), Map.of("pos", 4), "t", null, null)))
+                        .getFirst()
+                        .sourceOffset()));
         return restarted;
     }
 }

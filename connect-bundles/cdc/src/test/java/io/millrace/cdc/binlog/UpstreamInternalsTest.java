@@ -60,9 +60,10 @@ import org.postgresql.core.PGStream;
 class UpstreamInternalsTest {
 
     private static final String FIX = "%s no longer matches the library; find the member's successor in the library's"
-        + " new source and update that lookup";
-    private static final Pattern LOOKUP = Pattern.compile("java/lang/Class\\.(forName|get(Declared)?(Field|Method|Constructor)s?)"
-        + "|java/lang/invoke/MethodHandles\\$Lookup\\.find.*|java/lang/reflect/Proxy\\.newProxyInstance|.*\\.loadClass");
+            + " new source and update that lookup";
+    private static final Pattern LOOKUP = Pattern.compile(
+            "java/lang/Class\\.(forName|get(Declared)?(Field|Method|Constructor)s?)"
+                + "|java/lang/invoke/MethodHandles\\$Lookup\\.find.*|java/lang/reflect/Proxy\\.newProxyInstance|.*\\.loadClass");
 
     private final DebeziumPlugin plugin = DebeziumPlugin.of(ServerKind.MARIADB);
 
@@ -74,16 +75,27 @@ class UpstreamInternalsTest {
         for (ClassModel type : ProductClasses.all()) {
             for (PoolEntry entry : type.constantPool()) {
                 if (entry instanceof MemberRefEntry call
-                    && LOOKUP.matcher(call.owner().asInternalName() + "." + call.name()).matches()) {
+                        && LOOKUP.matcher(call.owner().asInternalName() + "." + call.name())
+                                .matches()) {
                     users.add(type.thisClass().asSymbol().displayName());
                 }
             }
         }
         assertThat(users)
-            .as("the classes that use reflection. For a new one, add a test of its lookup to this class, then list it")
-            .containsExactlyInAnyOrder("DebeziumPlugin", "ExactSelect", "HookClassLoader", "Internals", "LogSignals",
-                "LowLatencyConnection", "MysqlDatabase", "TaskContexts", "TaskStopper", "TolerantParser",
-                "UncheckedStruct");
+                .as("the classes that use reflection. For a new one, add a test of its lookup to this class, then"
+                        + " list it")
+                .containsExactlyInAnyOrder(
+                        "DebeziumPlugin",
+                        "ExactSelect",
+                        "HookClassLoader",
+                        "Internals",
+                        "LogSignals",
+                        "LowLatencyConnection",
+                        "MysqlDatabase",
+                        "TaskContexts",
+                        "TaskStopper",
+                        "TolerantParser",
+                        "UncheckedStruct");
     }
 
     @ParameterizedTest
@@ -105,9 +117,13 @@ class UpstreamInternalsTest {
         String lookup = "Internals." + member;
         Field field = resolve(lookup, () -> member.field(expected.owner()));
         assertThat(field.getType()).as(FIX, lookup).isEqualTo(expected.type());
-        assertThat(Modifier.isStatic(field.getModifiers()) || field.getDeclaringClass().isRecord())
-            .as("whether %s has become a static or record field, which reflection cannot set; find another hook", lookup)
-            .isFalse();
+        assertThat(Modifier.isStatic(field.getModifiers())
+                        || field.getDeclaringClass().isRecord())
+                .as(
+                        "whether %s has become a static or record field, which reflection cannot set; find another"
+                                + " hook",
+                        lookup)
+                .isFalse();
     }
 
     @Test
@@ -121,23 +137,28 @@ class UpstreamInternalsTest {
     @Test
     void thePostgresDriversSocketIsAccessible() {
         String lookup = "LowLatencyConnection.streamField";
-        Field field = (Field) resolve(lookup, () -> call(sibling(LowLatencyTask.class, "LowLatencyConnection"), "streamField"));
+        Field field = (Field) resolve(
+                lookup, () -> call(sibling(LowLatencyTask.class, "LowLatencyConnection"), "streamField"));
         assertThat(field.getType()).as(FIX, lookup).isEqualTo(PGStream.class);
     }
 
     /** The fallback validates, so it would reject the value. */
     @Test
     void uncheckedStructWritesConnectsValuesDirectly() {
-        Schema schema = SchemaBuilder.struct().field("number", Schema.INT32_SCHEMA).build();
-        Object value = resolve("UncheckedStruct.VALUES",
-            () -> UncheckedStruct.copyOf(new UncheckedStruct(schema).set("number", "invalid")).get("number"));
+        Schema schema =
+                SchemaBuilder.struct().field("number", Schema.INT32_SCHEMA).build();
+        Object value = resolve(
+                "UncheckedStruct.VALUES",
+                () -> UncheckedStruct.copyOf(new UncheckedStruct(schema).set("number", "invalid"))
+                        .get("number"));
         assertThat(value).as(FIX, "UncheckedStruct.VALUES").isEqualTo("invalid");
     }
 
     @Test
     void debeziumExposesItsStreamingSource() throws Exception {
         assertThat(constant(LogSignals.class, "EXPOSES_STREAMING_SOURCE"))
-            .as(FIX, "LogSignals.EXPOSES_STREAMING_SOURCE").isEqualTo(true);
+                .as(FIX, "LogSignals.EXPOSES_STREAMING_SOURCE")
+                .isEqualTo(true);
     }
 
     @Test
@@ -145,19 +166,25 @@ class UpstreamInternalsTest {
         Class<?> parser = sibling(LogSignals.class, "TolerantParser");
         Object parse = constant(parser, "PARSE");
         String setCurrent = (String) constant(parser, "SET_CURRENT_PREFIX");
-        assertThat(Stream.of(DdlParser.class.getMethods()).filter(method -> method.getName().equals(parse)))
-            .as(FIX, "TolerantParser.PARSE").map(method -> List.of(method.getParameterTypes()))
-            .containsOnly(List.of(String.class, Tables.class));
-        assertThat(Stream.of(DdlParser.class.getMethods()).filter(method -> method.getName().startsWith(setCurrent)))
-            .as(FIX, "TolerantParser.SET_CURRENT_PREFIX").map(method -> List.of(method.getParameterTypes()))
-            .containsOnly(List.of(String.class));
+        assertThat(Stream.of(DdlParser.class.getMethods())
+                        .filter(method -> method.getName().equals(parse)))
+                .as(FIX, "TolerantParser.PARSE")
+                .map(method -> List.of(method.getParameterTypes()))
+                .containsOnly(List.of(String.class, Tables.class));
+        assertThat(Stream.of(DdlParser.class.getMethods())
+                        .filter(method -> method.getName().startsWith(setCurrent)))
+                .as(FIX, "TolerantParser.SET_CURRENT_PREFIX")
+                .map(method -> List.of(method.getParameterTypes()))
+                .containsOnly(List.of(String.class));
     }
 
     @Test
     void everyChunkQueryTakesItsTableAsTheSecondArgument() {
-        assertThat(Stream.of(ChunkQueryBuilder.class.getMethods()).filter(method -> method.getReturnType() == String.class))
-            .as(FIX, "the proxy in ExactSelect.installIn").isNotEmpty()
-            .allMatch(method -> method.getParameterCount() > 1 && method.getParameterTypes()[1] == Table.class);
+        assertThat(Stream.of(ChunkQueryBuilder.class.getMethods())
+                        .filter(method -> method.getReturnType() == String.class))
+                .as(FIX, "the proxy in ExactSelect.installIn")
+                .isNotEmpty()
+                .allMatch(method -> method.getParameterCount() > 1 && method.getParameterTypes()[1] == Table.class);
     }
 
     /** The wrapped context is null, so a call that the proxy does not intercept fails. */
@@ -166,43 +193,60 @@ class UpstreamInternalsTest {
         Map<String, String> settings = Map.of("name", "value");
         SourceTaskContext context = TaskContexts.withoutOffsets(null, settings);
         assertThat(resolve("TaskContexts.withoutOffsets", context::configs)).isSameAs(settings);
-        assertThat(resolve("TaskContexts.withoutOffsets", context::offsetStorageReader)).isNotNull();
+        assertThat(resolve("TaskContexts.withoutOffsets", context::offsetStorageReader))
+                .isNotNull();
         SourceTaskContext mapped = TaskContexts.withMappedOffsets(null, offset -> offset);
-        assertThat(resolve("TaskContexts.withMappedOffsets", mapped::offsetStorageReader)).isNotNull();
+        assertThat(resolve("TaskContexts.withMappedOffsets", mapped::offsetStorageReader))
+                .isNotNull();
     }
 
     @Test
     void classesOfThePluginAreFoundByName() {
-        resolve("ServerKind.connectorClass", () -> plugin.newInstance(plugin.kind().connectorClass(), SourceConnector.class));
-        resolve("RepeatedSnapshot.TEMPORARY_HISTORY",
-            () -> plugin.newInstance(RepeatedSnapshot.TEMPORARY_HISTORY, SchemaHistory.class));
-        assertThat(resolve("MysqlDatabase.driver", () -> call(MysqlDatabase.class, "driver"))).isInstanceOf(Driver.class);
+        resolve(
+                "ServerKind.connectorClass",
+                () -> plugin.newInstance(plugin.kind().connectorClass(), SourceConnector.class));
+        resolve(
+                "RepeatedSnapshot.TEMPORARY_HISTORY",
+                () -> plugin.newInstance(RepeatedSnapshot.TEMPORARY_HISTORY, SchemaHistory.class));
+        assertThat(resolve("MysqlDatabase.driver", () -> call(MysqlDatabase.class, "driver")))
+                .isInstanceOf(Driver.class);
     }
 
     @Test
     void ourHooksAreFoundByName() throws Exception {
-        assertThatCode(plugin::signalMethod).as("update DebeziumPlugin.signalMethod").doesNotThrowAnyException();
-        BinlogConfig config = BinlogConfig.of(Map.of(BinlogConfig.URL, "mariadb://127.0.0.1/db", "topic.name.escape", "true"));
+        assertThatCode(plugin::signalMethod)
+                .as("update DebeziumPlugin.signalMethod")
+                .doesNotThrowAnyException();
+        BinlogConfig config =
+                BinlogConfig.of(Map.of(BinlogConfig.URL, "mariadb://127.0.0.1/db", "topic.name.escape", "true"));
         for (String setting : List.of("post.processors.millrace.type", "topic.naming.strategy")) {
             assertThatCode(() -> plugin.loader().loadClass(config.debezium().get(setting)))
-                .as("update the class name in the setting %s", setting).doesNotThrowAnyException();
+                    .as("update the class name in the setting %s", setting)
+                    .doesNotThrowAnyException();
         }
         List<Path> services;
         try (Stream<Path> files = Files.walk(Path.of("src/main/resources"))) {
-            services = files.filter(file -> file.getParent().endsWith("services")).toList();
+            services =
+                    files.filter(file -> file.getParent().endsWith("services")).toList();
         }
         assertThat(services).isNotEmpty();
         for (Path file : services) {
             for (String provider : Files.readAllLines(file)) {
-                assertThatCode(() -> plugin.loader().loadClass(provider)
-                    .asSubclass(plugin.loader().loadClass(file.getFileName().toString())))
-                    .as("update the name or the contents of %s", file).doesNotThrowAnyException();
+                assertThatCode(() -> plugin.loader()
+                                .loadClass(provider)
+                                .asSubclass(plugin.loader()
+                                        .loadClass(file.getFileName().toString())))
+                        .as("update the name or the contents of %s", file)
+                        .doesNotThrowAnyException();
             }
         }
     }
 
     private Class<? extends SourceTask> binlogTask() {
-        return resolve("ServerKind.taskClass", () -> plugin.newInstance(plugin.kind().taskClass(), SourceTask.class)).getClass();
+        return resolve(
+                        "ServerKind.taskClass",
+                        () -> plugin.newInstance(plugin.kind().taskClass(), SourceTask.class))
+                .getClass();
     }
 
     private static <T> T resolve(String lookup, Callable<T> action) {

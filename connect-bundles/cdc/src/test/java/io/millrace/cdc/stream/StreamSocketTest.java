@@ -35,7 +35,8 @@ class StreamSocketTest {
     @BeforeEach
     void connect() throws Exception {
         try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            socket = (StreamSocket) new StreamSockets().createSocket(listening.getInetAddress(), listening.getLocalPort());
+            socket = (StreamSocket)
+                    new StreamSockets().createSocket(listening.getInetAddress(), listening.getLocalPort());
             server = listening.accept();
         }
     }
@@ -81,7 +82,7 @@ class StreamSocketTest {
         threads.submit(() -> {
             Random random = new Random(seed);
             OutputStream out = server.getOutputStream();
-            for (int at = 0; at < sent.length;) {
+            for (int at = 0; at < sent.length; ) {
                 int length = Math.min(sent.length - at, 1 + random.nextInt(2_000));
                 out.write(sent, at, length);
                 at += length;
@@ -93,7 +94,7 @@ class StreamSocketTest {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         InputStream in = socket.getInputStream();
         byte[] buffer = new byte[3_000];
-        for (int length = 0; length >= 0;) {
+        for (int length = 0; length >= 0; ) {
             read.write(buffer, 0, length);
             if (random.nextBoolean()) {
                 assertThat(socket.await(LONG_TIMEOUT_MS)).isTrue();

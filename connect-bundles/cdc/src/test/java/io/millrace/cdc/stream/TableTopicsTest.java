@@ -32,6 +32,8 @@ class TableTopicsTest {
 
     private static String name(Random random) {
         List<String> parts = List.of("_", "u", "002e", ".", "_u002e", "ö", "a", "😀");
-        return random.ints(1 + random.nextInt(3), 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
+        return random.ints(1 + random.nextInt(3), 0, parts.size())
+                .mapToObj(parts::get)
+                .collect(Collectors.joining());
     }
 }

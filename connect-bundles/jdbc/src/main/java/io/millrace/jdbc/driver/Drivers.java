@@ -38,7 +38,10 @@ final class Drivers {
         if (own != null && own.getBundleContext() != null) {
             for (Bundle bundle : own.getBundleContext().getBundles()) {
                 BundleWiring wiring = bundle.adapt(BundleWiring.class);
-                if (bundle != own && wiring != null && wiring.getClassLoader() != null && wiring.getClassLoader().getResource(SERVICE) != null) {
+                if (bundle != own
+                        && wiring != null
+                        && wiring.getClassLoader() != null
+                        && wiring.getClassLoader().getResource(SERVICE) != null) {
                     loaders.add(wiring.getClassLoader());
                 }
             }

@@ -23,7 +23,8 @@ final class MissingDriver {
     static String installHint(String url) {
         String[] parts = url.split(":", 3);
         if (parts.length < 3 || !parts[0].equals("jdbc")) {
-            return "; a connection URL has the form jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db";
+            return "; a connection URL has the form jdbc:postgresql://host:port/database,"
+                    + " jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db";
         }
         return "; install it: millrace plugin install mvn:" + DRIVERS.getOrDefault(parts[1], "GROUP:ARTIFACT:VERSION")
                 + ", or put its jar into Millrace's plugins directory and restart";

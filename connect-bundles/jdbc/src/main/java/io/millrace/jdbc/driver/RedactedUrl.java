@@ -12,10 +12,10 @@ final class RedactedUrl {
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
     /** Drivers begin their properties with any of these. */
     private static final Pattern PROPERTY = Pattern.compile("(?:^|[?;:,/(&])\\s*[\\w.-]+\\s*=");
+
     private static final Pattern HOST_AND_PATH = Pattern.compile("(?:[\\w.-]+|\\[[\\w:]+])(?::\\d+)?(?:/[\\w.-]*)?");
 
-    private RedactedUrl() {
-    }
+    private RedactedUrl() {}
 
     static String of(String url) {
         Matcher scheme = SCHEME.matcher(url);
@@ -27,7 +27,8 @@ final class RedactedUrl {
         int login = location.lastIndexOf('@');
         if (login >= 0) {
             location = location.substring(isOracle ? login : login + 1);
-        } else if (isOracle || rest.indexOf('@') >= 0 && !HOST_AND_PATH.matcher(location).matches()) {
+        } else if (isOracle
+                || rest.indexOf('@') >= 0 && !HOST_AND_PATH.matcher(location).matches()) {
             // What looked like a property may be the middle of a password.
             location = "";
         }

@@ -31,8 +31,11 @@ public final class LocalTimestamps {
     /** Returns whether the time could be the result of a shift out of a DST gap in the JVM's zone. */
     private static boolean followsGap(LocalDateTime time) {
         ZoneId zone = ZoneId.systemDefault();
-        ZoneOffsetTransition last = zone.getRules().previousTransition(time.atZone(zone).toInstant().plusNanos(1));
-        return last != null && last.isGap() && time.isBefore(last.getDateTimeAfter().plus(last.getDuration()));
+        ZoneOffsetTransition last =
+                zone.getRules().previousTransition(time.atZone(zone).toInstant().plusNanos(1));
+        return last != null
+                && last.isGap()
+                && time.isBefore(last.getDateTimeAfter().plus(last.getDuration()));
     }
 
     private static LocalDateTime inUtc(ResultSet row, int column) throws SQLException {

@@ -16,7 +16,12 @@ final class PlaceholderValue {
         return switch (schema.type()) {
             case ARRAY -> List.of();
             case STRUCT -> new Struct(schema).put("scale", 0).put("value", new byte[1]);
-            default -> new BigDecimal(BigInteger.ZERO, Decimal.LOGICAL_NAME.equals(schema.name()) ? Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD)) : 0);
+            default ->
+                new BigDecimal(
+                        BigInteger.ZERO,
+                        Decimal.LOGICAL_NAME.equals(schema.name())
+                                ? Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD))
+                                : 0);
         };
     }
 }

@@ -15,7 +15,8 @@ import org.postgresql.core.TypeInfo;
 public final class PostgresMappings {
 
     /** The driver's type names for integer columns that are backed by a sequence. */
-    private static final Map<String, String> SERIAL = Map.of("smallserial", "int2", "serial", "int4", "bigserial", "int8");
+    private static final Map<String, String> SERIAL =
+            Map.of("smallserial", "int2", "serial", "int4", "bigserial", "int8");
 
     private PostgresMappings() {}
 
@@ -23,7 +24,8 @@ public final class PostgresMappings {
      * @param count       the number of result columns to map
      * @param textColumns the columns to read as strings regardless of their type
      */
-    public static List<ColumnMapping> of(Connection connection, ResultSetMetaData result, int count, Set<String> textColumns) throws SQLException {
+    public static List<ColumnMapping> of(
+            Connection connection, ResultSetMetaData result, int count, Set<String> textColumns) throws SQLException {
         TypeInfo typeInfo = connection.unwrap(BaseConnection.class).getTypeInfo();
         List<Integer> oids = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -34,14 +36,18 @@ public final class PostgresMappings {
         for (int i = 1; i <= count; i++) {
             String name = result.getColumnLabel(i);
             PostgresType type = types.get(oids.get(i - 1));
-            TextMapping mapping = type == null || textColumns.contains(name) ? TextMapping.text() : TextMapping.of(type, result.getPrecision(i), result.getScale(i));
+            TextMapping mapping = type == null || textColumns.contains(name)
+                    ? TextMapping.text()
+                    : TextMapping.of(type, result.getPrecision(i), result.getScale(i));
             boolean required = result.isNullable(i) == ResultSetMetaData.columnNoNulls;
-            Schema schema = (required ? mapping.schema().required() : mapping.schema().optional()).build();
+            Schema schema =
+                    (required ? mapping.schema().required() : mapping.schema().optional()).build();
             mappings.add(new ColumnMapping(name, schema, (row, column) -> {
                 String text = row.getString(column);
                 Object value = text == null ? null : mapping.value().apply(schema, text);
                 return required && value instanceof ColumnMapping.Exact(Object nearest, String exact) && nearest == null
-                        ? new ColumnMapping.Exact(PlaceholderValue.of(schema), exact) : value;
+                        ? new ColumnMapping.Exact(PlaceholderValue.of(schema), exact)
+                        : value;
             }));
         }
         return mappings;

@@ -15,12 +15,14 @@ final class PostgresTimes {
     private static final String MINUS_INFINITY = "-infinity";
     /** The CDC connector's values for infinity, in microseconds and in days. */
     private static final long INFINITY_MICROS = 9_223_372_036_825_200_000L;
+
     private static final long MINUS_INFINITY_MICROS = -9_223_372_036_832_400_000L;
     private static final int INFINITY_DAY = -2_147_472_692;
     private static final int MINUS_INFINITY_DAY = -2_147_472_691;
 
-    private static final Pattern INTERVAL = Pattern.compile("(?:([+-]?\\d+) years? ?)?(?:([+-]?\\d+) mons? ?)?(?:([+-]?\\d+) days? ?)?"
-            + "(?:([+-]?)(\\d+):(\\d+):(\\d+)(\\.\\d+)?)?");
+    private static final Pattern INTERVAL =
+            Pattern.compile("(?:([+-]?\\d+) years? ?)?(?:([+-]?\\d+) mons? ?)?(?:([+-]?\\d+) days? ?)?"
+                    + "(?:([+-]?)(\\d+):(\\d+):(\\d+)(\\.\\d+)?)?");
 
     private PostgresTimes() {}
 
@@ -33,7 +35,10 @@ final class PostgresTimes {
                 boolean commonEra = !text.endsWith(" BC");
                 int month = text.indexOf('-');
                 int year = Integer.parseInt(text, 0, month, 10);
-                yield (int) LocalDate.of(commonEra ? year : 1 - year, Integer.parseInt(text, month + 1, month + 3, 10), Integer.parseInt(text, month + 4, month + 6, 10))
+                yield (int) LocalDate.of(
+                                commonEra ? year : 1 - year,
+                                Integer.parseInt(text, month + 1, month + 3, 10),
+                                Integer.parseInt(text, month + 4, month + 6, 10))
                         .toEpochDay();
             }
         };
@@ -41,7 +46,9 @@ final class PostgresTimes {
 
     /** @return microseconds since midnight, up to and including 24:00:00 */
     static long timeOfDay(String text) {
-        long seconds = Integer.parseInt(text, 0, 2, 10) * 3600L + Integer.parseInt(text, 3, 5, 10) * 60L + Integer.parseInt(text, 6, 8, 10);
+        long seconds = Integer.parseInt(text, 0, 2, 10) * 3600L
+                + Integer.parseInt(text, 3, 5, 10) * 60L
+                + Integer.parseInt(text, 6, 8, 10);
         long micros = 0;
         for (int i = 9; i < 15; i++) {
             micros = micros * 10 + (i < text.length() ? text.charAt(i) - '0' : 0);
@@ -65,7 +72,8 @@ final class PostgresTimes {
     private static String timePart(String text) {
         int begin = text.indexOf(' ') + 1;
         int end = begin;
-        while (end < text.length() && (Character.isDigit(text.charAt(end)) || text.charAt(end) == ':' || text.charAt(end) == '.')) {
+        while (end < text.length()
+                && (Character.isDigit(text.charAt(end)) || text.charAt(end) == ':' || text.charAt(end) == '.')) {
             end++;
         }
         return text.substring(begin, end);
@@ -78,7 +86,8 @@ final class PostgresTimes {
             return text;
         }
         LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(micros, MICROS_PER_DAY));
-        String fraction = String.format(Locale.ROOT, "%06d", Math.floorMod(micros, 1_000_000L)).substring(0, digits);
+        String fraction = String.format(Locale.ROOT, "%06d", Math.floorMod(micros, 1_000_000L))
+                .substring(0, digits);
         String time = timePart(text).substring(0, 8);
         return date + "T" + time + (digits == 0 ? "" : "." + fraction) + "Z";
     }
@@ -103,9 +112,11 @@ final class PostgresTimes {
             return text;
         }
         String sign = "-".equals(parts.group(4)) ? "-" : "";
-        String seconds = number(parts.group(7)) + (parts.group(8) == null ? "" : parts.group(8).replaceFirst("0+$", ""));
-        return "P" + number(parts.group(1)) + "Y" + number(parts.group(2)) + "M" + number(parts.group(3)) + "DT" + signed(sign, number(parts.group(5))) + "H"
-                + signed(sign, number(parts.group(6))) + "M" + signed(sign, seconds) + "S";
+        String seconds = number(parts.group(7))
+                + (parts.group(8) == null ? "" : parts.group(8).replaceFirst("0+$", ""));
+        return "P" + number(parts.group(1)) + "Y" + number(parts.group(2)) + "M" + number(parts.group(3)) + "DT"
+                + signed(sign, number(parts.group(5))) + "H" + signed(sign, number(parts.group(6))) + "M"
+                + signed(sign, seconds) + "S";
     }
 
     private static String number(String digits) {

@@ -19,9 +19,10 @@ import java.util.Map;
 record PostgresType(String name, List<String> labels, PostgresType element) {
 
     private static final String QUERY = """
-            SELECT t.oid, t.typname, ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder),
-                e.typname, ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = e.oid ORDER BY enumsortorder), e.typtype = 'd'
-            FROM pg_type t LEFT JOIN pg_type e ON e.typarray = t.oid WHERE t.oid = ANY(?)""";
+        SELECT t.oid, t.typname, ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder),
+            e.typname, ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = e.oid ORDER BY enumsortorder), e.typtype = 'd'
+        FROM pg_type t LEFT JOIN pg_type e ON e.typarray = t.oid WHERE t.oid = ANY(?)\
+        """;
 
     /** The element type of an array of a domain. Such arrays are not mapped to lists. */
     private static final PostgresType DOMAIN = new PostgresType("", List.of(), null);
@@ -29,10 +30,15 @@ record PostgresType(String name, List<String> labels, PostgresType element) {
     static Map<Integer, PostgresType> byOid(Connection connection, Collection<Integer> oids) throws SQLException {
         Map<Integer, PostgresType> types = new HashMap<>();
         try (PreparedStatement query = connection.prepareStatement(QUERY)) {
-            query.setArray(1, connection.createArrayOf("oid", oids.stream().map(Integer::toUnsignedLong).toArray()));
+            query.setArray(
+                    1,
+                    connection.createArrayOf(
+                            "oid", oids.stream().map(Integer::toUnsignedLong).toArray()));
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
-                    PostgresType element = row.getString(4) == null ? null : row.getBoolean(6) ? DOMAIN : new PostgresType(row.getString(4), labels(row, 5), null);
+                    PostgresType element = row.getString(4) == null
+                            ? null
+                            : row.getBoolean(6) ? DOMAIN : new PostgresType(row.getString(4), labels(row, 5), null);
                     types.put((int) row.getLong(1), new PostgresType(row.getString(2), labels(row, 3), element));
                 }
             }

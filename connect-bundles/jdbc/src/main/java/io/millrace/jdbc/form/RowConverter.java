@@ -32,8 +32,13 @@ public final class RowConverter {
     private static final int DEFAULT_VALUE_BYTES = 16;
 
     /** Logical types whose values cannot be interpreted without the schema name. */
-    private static final Set<String> AMBIGUOUS_TYPES = Set.of("io.debezium.time.Date", "io.debezium.time.MicroTime", "io.debezium.time.MicroTimestamp", "io.debezium.data.Bits",
-            "org.apache.kafka.connect.data.Decimal", "io.debezium.data.VariableScaleDecimal");
+    private static final Set<String> AMBIGUOUS_TYPES = Set.of(
+            "io.debezium.time.Date",
+            "io.debezium.time.MicroTime",
+            "io.debezium.time.MicroTimestamp",
+            "io.debezium.data.Bits",
+            "org.apache.kafka.connect.data.Decimal",
+            "io.debezium.data.VariableScaleDecimal");
 
     private final String topic;
     private final List<String> keys;
@@ -85,7 +90,11 @@ public final class RowConverter {
         if (schema.name() != null && AMBIGUOUS_TYPES.contains(schema.name())) {
             Map<String, String> parameters = schema.parameters() == null ? Map.of() : schema.parameters();
             String parameter = parameters.getOrDefault("scale", parameters.get("length"));
-            append(header, column.name(), schema.name().substring(schema.name().lastIndexOf('.') + 1) + (parameter == null ? "" : ":" + parameter));
+            append(
+                    header,
+                    column.name(),
+                    schema.name().substring(schema.name().lastIndexOf('.') + 1)
+                            + (parameter == null ? "" : ":" + parameter));
         }
     }
 
@@ -120,9 +129,24 @@ public final class RowConverter {
         ColumnMapping column = columns.get(index);
         Schema schema = column.schema();
         List<ColumnMapping> changed = new ArrayList<>(columns);
-        changed.set(index, new ColumnMapping(column.name(), new ConnectSchema(schema.type(), true, null, schema.name(), schema.version(), schema.doc(), schema.parameters(),
-                schema.type() == Schema.Type.STRUCT ? schema.fields() : null, schema.type() == Schema.Type.MAP ? schema.keySchema() : null,
-                schema.type() == Schema.Type.MAP || schema.type() == Schema.Type.ARRAY ? schema.valueSchema() : null), column.reader()));
+        changed.set(
+                index,
+                new ColumnMapping(
+                        column.name(),
+                        new ConnectSchema(
+                                schema.type(),
+                                true,
+                                null,
+                                schema.name(),
+                                schema.version(),
+                                schema.doc(),
+                                schema.parameters(),
+                                schema.type() == Schema.Type.STRUCT ? schema.fields() : null,
+                                schema.type() == Schema.Type.MAP ? schema.keySchema() : null,
+                                schema.type() == Schema.Type.MAP || schema.type() == Schema.Type.ARRAY
+                                        ? schema.valueSchema()
+                                        : null),
+                        column.reader()));
         return new RowConverter(topic, changed, keys);
     }
 
@@ -145,7 +169,9 @@ public final class RowConverter {
     }
 
     private static void append(StringBuilder header, String column, String text) {
-        header.append(header.isEmpty() ? "" : "&").append(URLEncoder.encode(column, StandardCharsets.UTF_8)).append('=')
+        header.append(header.isEmpty() ? "" : "&")
+                .append(URLEncoder.encode(column, StandardCharsets.UTF_8))
+                .append('=')
                 .append(URLEncoder.encode(text, StandardCharsets.UTF_8));
     }
 }

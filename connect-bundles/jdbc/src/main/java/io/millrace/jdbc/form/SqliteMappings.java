@@ -33,10 +33,11 @@ public final class SqliteMappings {
         List<ColumnMapping> mappings = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             Mapping mapping = mappingFor(result.getColumnTypeName(i).toLowerCase(Locale.ROOT), result.getScale(i));
-            mappings.add(new ColumnMapping(result.getColumnLabel(i), mapping.schema().optional().build(), (row, column) -> {
-                Object value = mapping.value().read(row, column);
-                return row.wasNull() ? null : value;
-            }));
+            mappings.add(new ColumnMapping(
+                    result.getColumnLabel(i), mapping.schema().optional().build(), (row, column) -> {
+                        Object value = mapping.value().read(row, column);
+                        return row.wasNull() ? null : value;
+                    }));
         }
         return mappings;
     }
@@ -56,22 +57,31 @@ public final class SqliteMappings {
             return new Mapping(SchemaBuilder.bool(), ResultSet::getBoolean);
         }
         if (type.startsWith("timestamp") || type.startsWith("datetime")) {
-            return temporal("timestamp without time zone", SchemaBuilder.int64().name("io.debezium.time.MicroTimestamp"), value -> {
-                LocalDateTime time = (LocalDateTime) value;
-                return time.toEpochSecond(ZoneOffset.UTC) * 1_000_000 + time.getNano() / 1000;
-            });
+            return temporal(
+                    "timestamp without time zone",
+                    SchemaBuilder.int64().name("io.debezium.time.MicroTimestamp"),
+                    value -> {
+                        LocalDateTime time = (LocalDateTime) value;
+                        return time.toEpochSecond(ZoneOffset.UTC) * 1_000_000 + time.getNano() / 1000;
+                    });
         }
         if (type.startsWith("date")) {
-            return temporal("date", SchemaBuilder.int32().name("io.debezium.time.Date"), value -> (int) ((LocalDate) value).toEpochDay());
+            return temporal("date", SchemaBuilder.int32().name("io.debezium.time.Date"), value ->
+                    (int) ((LocalDate) value).toEpochDay());
         }
         if (type.startsWith("time")) {
-            return temporal("time without time zone", SchemaBuilder.int64().name("io.debezium.time.MicroTime"), value -> ((LocalTime) value).toNanoOfDay() / 1000);
+            return temporal(
+                    "time without time zone",
+                    SchemaBuilder.int64().name("io.debezium.time.MicroTime"),
+                    value -> ((LocalTime) value).toNanoOfDay() / 1000);
         }
         if (type.startsWith("num") || type.startsWith("dec")) {
-            return scale == 0 ? new Mapping(SchemaBuilder.float64(), ResultSet::getDouble) : new Mapping(Decimal.builder(scale), (row, column) -> {
-                String text = row.getString(column);
-                return text == null ? null : new BigDecimal(text).setScale(scale, RoundingMode.HALF_EVEN);
-            });
+            return scale == 0
+                    ? new Mapping(SchemaBuilder.float64(), ResultSet::getDouble)
+                    : new Mapping(Decimal.builder(scale), (row, column) -> {
+                        String text = row.getString(column);
+                        return text == null ? null : new BigDecimal(text).setScale(scale, RoundingMode.HALF_EVEN);
+                    });
         }
         return new Mapping(SchemaBuilder.string(), ResultSet::getString);
     }
@@ -81,7 +91,9 @@ public final class SqliteMappings {
         ColumnValue reader = new ColumnValue(type, false, ZoneOffset.UTC);
         return new Mapping(schema.version(1), (row, column) -> {
             Object value = row.getObject(column);
-            return value == null ? null : encoder.of(reader.convert(value instanceof Integer number ? Long.valueOf(number) : value));
+            return value == null
+                    ? null
+                    : encoder.of(reader.convert(value instanceof Integer number ? Long.valueOf(number) : value));
         });
     }
 }

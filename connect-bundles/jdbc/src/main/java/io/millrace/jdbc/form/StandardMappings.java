@@ -37,7 +37,8 @@ public final class StandardMappings {
         for (int i = 1; i <= count; i++) {
             Mapping mapping = mappingFor(result, i);
             boolean required = result.isNullable(i) == ResultSetMetaData.columnNoNulls;
-            Schema schema = (required ? mapping.schema().required() : mapping.schema().optional()).build();
+            Schema schema =
+                    (required ? mapping.schema().required() : mapping.schema().optional()).build();
             mappings.add(new ColumnMapping(result.getColumnLabel(i), schema, (row, column) -> {
                 Object value = mapping.value().read(row, column);
                 return row.wasNull() ? null : value;
@@ -49,33 +50,50 @@ public final class StandardMappings {
     private static Mapping mappingFor(ResultSetMetaData result, int column) throws SQLException {
         // H2 reports a UUID as binary.
         if ("uuid".equalsIgnoreCase(result.getColumnTypeName(column))) {
-            return new Mapping(SchemaBuilder.string().name("io.debezium.data.Uuid").version(1), ResultSet::getString);
+            return new Mapping(
+                    SchemaBuilder.string().name("io.debezium.data.Uuid").version(1), ResultSet::getString);
         }
         return switch (result.getColumnType(column)) {
             case Types.BOOLEAN -> new Mapping(SchemaBuilder.bool(), ResultSet::getBoolean);
-            case Types.BIT -> result.getPrecision(column) > 1 ? bits(result.getPrecision(column)) : new Mapping(SchemaBuilder.bool(), ResultSet::getBoolean);
+            case Types.BIT ->
+                result.getPrecision(column) > 1
+                        ? bits(result.getPrecision(column))
+                        : new Mapping(SchemaBuilder.bool(), ResultSet::getBoolean);
             case Types.TINYINT -> new Mapping(SchemaBuilder.int16(), ResultSet::getShort);
             // Unsigned types, which some databases have, need the next wider type.
-            case Types.SMALLINT -> result.isSigned(column) ? new Mapping(SchemaBuilder.int16(), ResultSet::getShort) : new Mapping(SchemaBuilder.int32(), ResultSet::getInt);
-            case Types.INTEGER -> result.isSigned(column) ? new Mapping(SchemaBuilder.int32(), ResultSet::getInt) : new Mapping(SchemaBuilder.int64(), ResultSet::getLong);
-            case Types.BIGINT -> result.getColumnTypeName(column).toLowerCase(Locale.ROOT).contains("unsigned") ? decimal(0) : new Mapping(SchemaBuilder.int64(), ResultSet::getLong);
+            case Types.SMALLINT ->
+                result.isSigned(column)
+                        ? new Mapping(SchemaBuilder.int16(), ResultSet::getShort)
+                        : new Mapping(SchemaBuilder.int32(), ResultSet::getInt);
+            case Types.INTEGER ->
+                result.isSigned(column)
+                        ? new Mapping(SchemaBuilder.int32(), ResultSet::getInt)
+                        : new Mapping(SchemaBuilder.int64(), ResultSet::getLong);
+            case Types.BIGINT ->
+                result.getColumnTypeName(column).toLowerCase(Locale.ROOT).contains("unsigned")
+                        ? decimal(0)
+                        : new Mapping(SchemaBuilder.int64(), ResultSet::getLong);
             case Types.REAL -> new Mapping(SchemaBuilder.float32(), ResultSet::getFloat);
             case Types.FLOAT, Types.DOUBLE -> new Mapping(SchemaBuilder.float64(), ResultSet::getDouble);
             case Types.NUMERIC, Types.DECIMAL -> decimal(Math.max(0, result.getScale(column)));
-            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> new Mapping(SchemaBuilder.bytes(), ResultSet::getBytes);
-            case Types.DATE -> new Mapping(named(SchemaBuilder.int32(), "Date"), (row, number) -> {
-                LocalDate date = row.getObject(number, LocalDate.class);
-                return date == null ? null : (int) date.toEpochDay();
-            });
+            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB ->
+                new Mapping(SchemaBuilder.bytes(), ResultSet::getBytes);
+            case Types.DATE ->
+                new Mapping(named(SchemaBuilder.int32(), "Date"), (row, number) -> {
+                    LocalDate date = row.getObject(number, LocalDate.class);
+                    return date == null ? null : (int) date.toEpochDay();
+                });
             case Types.TIME -> new Mapping(named(SchemaBuilder.int64(), "MicroTime"), StandardMappings::microseconds);
-            case Types.TIMESTAMP -> new Mapping(named(SchemaBuilder.int64(), "MicroTimestamp"), (row, number) -> {
-                LocalDateTime time = LocalTimestamps.read(row, number);
-                return time == null ? null : time.toEpochSecond(ZoneOffset.UTC) * 1_000_000 + time.getNano() / 1000;
-            });
-            case Types.TIMESTAMP_WITH_TIMEZONE -> new Mapping(named(SchemaBuilder.string(), "ZonedTimestamp"), (row, number) -> {
-                OffsetDateTime time = row.getObject(number, OffsetDateTime.class);
-                return time == null ? null : DateTimeFormatter.ISO_INSTANT.format(time);
-            });
+            case Types.TIMESTAMP ->
+                new Mapping(named(SchemaBuilder.int64(), "MicroTimestamp"), (row, number) -> {
+                    LocalDateTime time = LocalTimestamps.read(row, number);
+                    return time == null ? null : time.toEpochSecond(ZoneOffset.UTC) * 1_000_000 + time.getNano() / 1000;
+                });
+            case Types.TIMESTAMP_WITH_TIMEZONE ->
+                new Mapping(named(SchemaBuilder.string(), "ZonedTimestamp"), (row, number) -> {
+                    OffsetDateTime time = row.getObject(number, OffsetDateTime.class);
+                    return time == null ? null : DateTimeFormatter.ISO_INSTANT.format(time);
+                });
             default -> new Mapping(SchemaBuilder.string(), ResultSet::getString);
         };
     }
@@ -87,7 +105,9 @@ public final class StandardMappings {
             LocalTime time = row.getObject(column, LocalTime.class);
             return time == null ? null : time.toNanoOfDay() / 1000;
         }
-        long seconds = Long.parseLong(parts.group(2)) * 3_600 + Long.parseLong(parts.group(3)) * 60 + Long.parseLong(parts.group(4));
+        long seconds = Long.parseLong(parts.group(2)) * 3_600
+                + Long.parseLong(parts.group(3)) * 60
+                + Long.parseLong(parts.group(4));
         String fraction = parts.group(5) == null ? "" : parts.group(5);
         long micros = seconds * 1_000_000 + Long.parseLong((fraction + "000000").substring(0, 6));
         return parts.group(1).isEmpty() ? micros : -micros;
@@ -95,14 +115,19 @@ public final class StandardMappings {
 
     /** Least significant byte first, as in the CDC connector. */
     private static Mapping bits(int length) {
-        return new Mapping(SchemaBuilder.bytes().name("io.debezium.data.Bits").version(1).parameter("length", Integer.toString(length)), (row, column) -> {
-            byte[] bigEndian = row.getBytes(column);
-            byte[] bits = bigEndian == null ? null : new byte[bigEndian.length];
-            for (int i = 0; bits != null && i < bits.length; i++) {
-                bits[i] = bigEndian[bits.length - 1 - i];
-            }
-            return bits;
-        });
+        return new Mapping(
+                SchemaBuilder.bytes()
+                        .name("io.debezium.data.Bits")
+                        .version(1)
+                        .parameter("length", Integer.toString(length)),
+                (row, column) -> {
+                    byte[] bigEndian = row.getBytes(column);
+                    byte[] bits = bigEndian == null ? null : new byte[bigEndian.length];
+                    for (int i = 0; bits != null && i < bits.length; i++) {
+                        bits[i] = bigEndian[bits.length - 1 - i];
+                    }
+                    return bits;
+                });
     }
 
     private static Mapping decimal(int scale) {

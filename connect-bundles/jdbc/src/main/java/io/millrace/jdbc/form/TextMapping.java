@@ -27,9 +27,40 @@ record TextMapping(SchemaBuilder schema, BiFunction<Schema, String, Object> valu
     private static final int MAX_MILLIS_SCALE = 3;
 
     /** Arrays of these types and of enums become lists. Other arrays stay strings in the server's text format. */
-    private static final Set<String> LIST_ELEMENT_TYPES = Set.of("bool", "bytea", "char", "text", "varchar", "bpchar", "int2", "int4", "int8", "oid", "float4", "float8", "numeric",
-            "json", "jsonb", "uuid", "date", "time", "timetz", "timestamp", "timestamptz", "inet", "cidr", "macaddr", "macaddr8", "int4range", "int8range", "numrange",
-            "daterange", "tsrange", "tstzrange", "citext", "ltree");
+    private static final Set<String> LIST_ELEMENT_TYPES = Set.of(
+            "bool",
+            "bytea",
+            "char",
+            "text",
+            "varchar",
+            "bpchar",
+            "int2",
+            "int4",
+            "int8",
+            "oid",
+            "float4",
+            "float8",
+            "numeric",
+            "json",
+            "jsonb",
+            "uuid",
+            "date",
+            "time",
+            "timetz",
+            "timestamp",
+            "timestamptz",
+            "inet",
+            "cidr",
+            "macaddr",
+            "macaddr8",
+            "int4range",
+            "int8range",
+            "numrange",
+            "daterange",
+            "tsrange",
+            "tstzrange",
+            "citext",
+            "ltree");
 
     private static TextMapping with(SchemaBuilder schema, Function<String, Object> value) {
         return new TextMapping(schema, (_, text) -> value.apply(text));
@@ -41,37 +72,74 @@ record TextMapping(SchemaBuilder schema, BiFunction<Schema, String, Object> valu
      */
     static TextMapping of(PostgresType type, int precision, int scale) {
         if (type.element() != null) {
-            boolean asList = LIST_ELEMENT_TYPES.contains(type.element().name()) || !type.element().labels().isEmpty();
+            boolean asList = LIST_ELEMENT_TYPES.contains(type.element().name())
+                    || !type.element().labels().isEmpty();
             return asList ? list(type.element(), precision, scale) : text();
         }
         if (!type.labels().isEmpty()) {
-            return with(named(SchemaBuilder.string(), "io.debezium.data.Enum").parameter("allowed", String.join(",", type.labels())), text -> text);
+            return with(
+                    named(SchemaBuilder.string(), "io.debezium.data.Enum")
+                            .parameter("allowed", String.join(",", type.labels())),
+                    text -> text);
         }
         return switch (type.name()) {
             case "bool" -> with(SchemaBuilder.bool(), "t"::equals);
             case "int2" -> with(SchemaBuilder.int16(), Short::valueOf);
             case "int4" -> with(SchemaBuilder.int32(), Integer::valueOf);
             case "int8", "oid" -> with(SchemaBuilder.int64(), Long::valueOf);
-            case "float4" -> with(SchemaBuilder.float32(), text -> Float.isFinite(Float.parseFloat(text)) ? Float.valueOf(text) : new Exact(Float.valueOf(text), text));
-            case "float8" -> with(SchemaBuilder.float64(),
-                    text -> Double.isFinite(Double.parseDouble(text)) ? Double.valueOf(text) : new Exact(Double.valueOf(text), text));
-            case "numeric" -> precision == 0 ? scaledDecimal() : with(decimal(scale).parameter("connect.decimal.precision", Integer.toString(precision)),
-                    text -> isNumber(text) ? new BigDecimal(text).setScale(scale) : new Exact(null, text));
+            case "float4" ->
+                with(
+                        SchemaBuilder.float32(),
+                        text -> Float.isFinite(Float.parseFloat(text))
+                                ? Float.valueOf(text)
+                                : new Exact(Float.valueOf(text), text));
+            case "float8" ->
+                with(
+                        SchemaBuilder.float64(),
+                        text -> Double.isFinite(Double.parseDouble(text))
+                                ? Double.valueOf(text)
+                                : new Exact(Double.valueOf(text), text));
+            case "numeric" ->
+                precision == 0
+                        ? scaledDecimal()
+                        : with(
+                                decimal(scale).parameter("connect.decimal.precision", Integer.toString(precision)),
+                                text -> isNumber(text) ? new BigDecimal(text).setScale(scale) : new Exact(null, text));
             // With lc_monetary=C: -$1,234.50
             case "money" -> with(decimal(2), text -> new BigDecimal(text.replaceAll("[$,]", "")));
-            case "bytea" -> with(SchemaBuilder.bytes(), text -> ByteBuffer.wrap(HexFormat.of().parseHex(text, 2, text.length())));
-            case "bit" -> precision == 1 ? with(SchemaBuilder.bool(), "1"::equals)
-                    : with(named(SchemaBuilder.bytes(), "io.debezium.data.Bits").parameter("length", Integer.toString(precision)), TextMapping::bits);
+            case "bytea" ->
+                with(
+                        SchemaBuilder.bytes(),
+                        text -> ByteBuffer.wrap(HexFormat.of().parseHex(text, 2, text.length())));
+            case "bit" ->
+                precision == 1
+                        ? with(SchemaBuilder.bool(), "1"::equals)
+                        : with(
+                                named(SchemaBuilder.bytes(), "io.debezium.data.Bits")
+                                        .parameter("length", Integer.toString(precision)),
+                                TextMapping::bits);
             case "date" -> with(named(SchemaBuilder.int32(), "io.debezium.time.Date"), PostgresTimes::day);
-            case "time" -> scale <= MAX_MILLIS_SCALE
-                    ? with(named(SchemaBuilder.int32(), "io.debezium.time.Time"), text -> (int) (PostgresTimes.timeOfDay(text) / 1000))
-                    : with(named(SchemaBuilder.int64(), "io.debezium.time.MicroTime"), PostgresTimes::timeOfDay);
-            case "timetz" -> with(named(SchemaBuilder.string(), "io.debezium.time.ZonedTime"), PostgresTimes::zonedTime);
-            case "timestamp" -> scale <= MAX_MILLIS_SCALE
-                    ? with(named(SchemaBuilder.int64(), "io.debezium.time.Timestamp"), text -> Math.floorDiv(PostgresTimes.timestamp(text), 1000L))
-                    : with(named(SchemaBuilder.int64(), "io.debezium.time.MicroTimestamp"), PostgresTimes::timestamp);
-            case "timestamptz" -> with(named(SchemaBuilder.string(), "io.debezium.time.ZonedTimestamp"), text -> PostgresTimes.zoned(text, scale));
-            case "interval" -> with(named(SchemaBuilder.string(), "io.debezium.time.Interval"), PostgresTimes::interval);
+            case "time" ->
+                scale <= MAX_MILLIS_SCALE
+                        ? with(named(SchemaBuilder.int32(), "io.debezium.time.Time"), text ->
+                                (int) (PostgresTimes.timeOfDay(text) / 1000))
+                        : with(named(SchemaBuilder.int64(), "io.debezium.time.MicroTime"), PostgresTimes::timeOfDay);
+            case "timetz" ->
+                with(named(SchemaBuilder.string(), "io.debezium.time.ZonedTime"), PostgresTimes::zonedTime);
+            case "timestamp" ->
+                scale <= MAX_MILLIS_SCALE
+                        ? with(
+                                named(SchemaBuilder.int64(), "io.debezium.time.Timestamp"),
+                                text -> Math.floorDiv(PostgresTimes.timestamp(text), 1000L))
+                        : with(
+                                named(SchemaBuilder.int64(), "io.debezium.time.MicroTimestamp"),
+                                PostgresTimes::timestamp);
+            case "timestamptz" ->
+                with(
+                        named(SchemaBuilder.string(), "io.debezium.time.ZonedTimestamp"),
+                        text -> PostgresTimes.zoned(text, scale));
+            case "interval" ->
+                with(named(SchemaBuilder.string(), "io.debezium.time.Interval"), PostgresTimes::interval);
             case "uuid" -> semantic("Uuid");
             case "json", "jsonb" -> semantic("Json");
             case "xml" -> semantic("Xml");
@@ -105,26 +173,40 @@ record TextMapping(SchemaBuilder schema, BiFunction<Schema, String, Object> valu
     }
 
     private static TextMapping scaledDecimal() {
-        SchemaBuilder builder = named(SchemaBuilder.struct(), "io.debezium.data.VariableScaleDecimal").doc("Variable scaled decimal")
-                .field("scale", Schema.INT32_SCHEMA).field("value", Schema.BYTES_SCHEMA);
+        SchemaBuilder builder = named(SchemaBuilder.struct(), "io.debezium.data.VariableScaleDecimal")
+                .doc("Variable scaled decimal")
+                .field("scale", Schema.INT32_SCHEMA)
+                .field("value", Schema.BYTES_SCHEMA);
         return new TextMapping(builder, (schema, text) -> {
             if (!isNumber(text)) {
                 return new Exact(null, text);
             }
             BigDecimal number = new BigDecimal(text);
-            return new Struct(schema).put("scale", number.scale()).put("value", number.unscaledValue().toByteArray());
+            return new Struct(schema)
+                    .put("scale", number.scale())
+                    .put("value", number.unscaledValue().toByteArray());
         });
     }
 
     private static TextMapping point() {
-        SchemaBuilder builder = named(SchemaBuilder.struct(), "io.debezium.data.geometry.Point").doc("Geometry (POINT)").field("x", Schema.FLOAT64_SCHEMA)
-                .field("y", Schema.FLOAT64_SCHEMA).field("wkb", Schema.OPTIONAL_BYTES_SCHEMA).field("srid", Schema.OPTIONAL_INT32_SCHEMA);
+        SchemaBuilder builder = named(SchemaBuilder.struct(), "io.debezium.data.geometry.Point")
+                .doc("Geometry (POINT)")
+                .field("x", Schema.FLOAT64_SCHEMA)
+                .field("y", Schema.FLOAT64_SCHEMA)
+                .field("wkb", Schema.OPTIONAL_BYTES_SCHEMA)
+                .field("srid", Schema.OPTIONAL_INT32_SCHEMA);
         return new TextMapping(builder, (schema, text) -> {
             String[] parts = text.substring(1, text.length() - 1).split(",");
             double x = Double.parseDouble(parts[0]);
             double y = Double.parseDouble(parts[1]);
             // Well-known binary: little-endian, a point.
-            byte[] wkb = ByteBuffer.allocate(21).order(ByteOrder.LITTLE_ENDIAN).put((byte) 1).putInt(1).putDouble(x).putDouble(y).array();
+            byte[] wkb = ByteBuffer.allocate(21)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .put((byte) 1)
+                    .putInt(1)
+                    .putDouble(x)
+                    .putDouble(y)
+                    .array();
             return new Struct(schema).put("x", x).put("y", y).put("wkb", wkb);
         });
     }
@@ -141,7 +223,9 @@ record TextMapping(SchemaBuilder schema, BiFunction<Schema, String, Object> valu
     private static TextMapping list(PostgresType type, int precision, int scale) {
         TextMapping element = of(type, precision, scale);
         boolean optional = type.labels().isEmpty();
-        Schema elementSchema = optional ? element.schema().optional().build() : element.schema().build();
+        Schema elementSchema = optional
+                ? element.schema().optional().build()
+                : element.schema().build();
         return with(SchemaBuilder.array(elementSchema), text -> {
             List<String> texts = ArrayText.elements(text);
             if (texts == null || !optional && texts.contains(null)) {

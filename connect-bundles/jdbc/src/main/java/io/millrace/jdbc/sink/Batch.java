@@ -16,6 +16,7 @@ final class Batch {
     private static final int MAX_ROWS = 6_000;
     /** Small rows are written so quickly that more of them are needed to amortize a commit. */
     private static final int MAX_SMALL_ROWS = 16_000;
+
     private static final int SMALL_ROW_LENGTH = 200;
     private static final int SMALL_ROW_COLUMNS = 12;
 
@@ -42,7 +43,8 @@ final class Batch {
         int rows = 0;
         for (int i = 0; i < changes.size(); i += step) {
             for (Object value : changes.get(i).values()) {
-                length += value instanceof String text ? text.length() : value instanceof byte[] bytes ? bytes.length : 0;
+                length +=
+                        value instanceof String text ? text.length() : value instanceof byte[] bytes ? bytes.length : 0;
             }
             rows++;
         }
@@ -50,7 +52,9 @@ final class Batch {
     }
 
     boolean isFull() {
-        boolean small = !changes.isEmpty() && changes.getLast().values().length <= SMALL_ROW_COLUMNS && averageRowLength() <= SMALL_ROW_LENGTH;
+        boolean small = !changes.isEmpty()
+                && changes.getLast().values().length <= SMALL_ROW_COLUMNS
+                && averageRowLength() <= SMALL_ROW_LENGTH;
         return records.size() >= (small ? MAX_SMALL_ROWS : MAX_ROWS);
     }
 
@@ -63,7 +67,8 @@ final class Batch {
 
     /** Drops the records of revoked partitions. */
     void drop(Collection<TopicPartition> partitions) {
-        records.removeIf(record -> partitions.contains(new TopicPartition(record.originalTopic(), record.originalKafkaPartition())));
+        records.removeIf(record ->
+                partitions.contains(new TopicPartition(record.originalTopic(), record.originalKafkaPartition())));
     }
 
     List<SinkRecord> records() {

@@ -46,7 +46,8 @@ final class BatchRowWriter implements RowWriter {
     public void write(Connection connection, List<Run> runs, int maxRows) throws SQLException {
         for (Run run : runs) {
             for (int from = 0; from < run.changes().size(); from += maxRows) {
-                List<Change> changes = run.changes().subList(from, Math.min(run.changes().size(), from + maxRows));
+                List<Change> changes =
+                        run.changes().subList(from, Math.min(run.changes().size(), from + maxRows));
                 if (insertion == null) {
                     execute(connection, command, changes);
                 } else {
@@ -102,6 +103,7 @@ final class BatchRowWriter implements RowWriter {
 
     @Override
     public String toString() {
-        return shape.table().name() + ": " + command.sql() + (insertion == null ? "" : " or " + insertion.sql()) + " " + Arrays.toString(command.columns());
+        return shape.table().name() + ": " + command.sql() + (insertion == null ? "" : " or " + insertion.sql()) + " "
+                + Arrays.toString(command.columns());
     }
 }

@@ -14,6 +14,7 @@ final class CopyWriter {
 
     /** Types whose values need an SQL expression rather than the type's plain input function. */
     private static final Set<String> EXPRESSIONS = Set.of("money", "regclass");
+
     private static final int CHUNK = 1 << 16;
 
     private final String statement;
@@ -25,7 +26,11 @@ final class CopyWriter {
 
     /** Returns whether {@code COPY} is equivalent to {@code INSERT}. It is not with triggers, policies or views. */
     static boolean supports(Shape shape) {
-        return !shape.deletes() && shape.mode() == SinkConfig.InsertMode.INSERT && !shape.columns().isEmpty() && shape.table().rules().indexesKnown() && !shape.table().rules().mayHaveTriggers()
+        return !shape.deletes()
+                && shape.mode() == SinkConfig.InsertMode.INSERT
+                && !shape.columns().isEmpty()
+                && shape.table().rules().indexesKnown()
+                && !shape.table().rules().mayHaveTriggers()
                 && shape.types().stream().noneMatch(type -> EXPRESSIONS.contains(type) || type.endsWith("hstore"));
     }
 

@@ -11,12 +11,26 @@ import java.util.stream.Collectors;
 /** H2, which upserts with {@code MERGE}. */
 final class H2Dialect extends StandardDialect {
 
-    private static final StandardTypes TYPES = new StandardTypes(Map.ofEntries(
-            Map.entry("smallint", "SMALLINT"), Map.entry("integer", "INTEGER"), Map.entry("bigint", "BIGINT"), Map.entry("real", "DOUBLE PRECISION"),
-            Map.entry("double precision", "DOUBLE PRECISION"), Map.entry("boolean", "BOOLEAN"), Map.entry("numeric", "NUMERIC"), Map.entry("text", "CLOB"),
-            Map.entry("bytea", "BLOB"), Map.entry("jsonb", "JSON"), Map.entry("date", "DATE"), Map.entry("time", "TIME(6)"),
-            Map.entry("timestamptz", "TIMESTAMP(6) WITH TIME ZONE"), Map.entry("uuid", "UUID")),
-            Map.of("text", "VARCHAR", "bytea", "VARBINARY"), Integer.MAX_VALUE, 1_000, 100);
+    private static final StandardTypes TYPES = new StandardTypes(
+            Map.ofEntries(
+                    Map.entry("smallint", "SMALLINT"),
+                    Map.entry("integer", "INTEGER"),
+                    Map.entry("bigint", "BIGINT"),
+                    Map.entry("real", "DOUBLE PRECISION"),
+                    Map.entry("double precision", "DOUBLE PRECISION"),
+                    Map.entry("boolean", "BOOLEAN"),
+                    Map.entry("numeric", "NUMERIC"),
+                    Map.entry("text", "CLOB"),
+                    Map.entry("bytea", "BLOB"),
+                    Map.entry("jsonb", "JSON"),
+                    Map.entry("date", "DATE"),
+                    Map.entry("time", "TIME(6)"),
+                    Map.entry("timestamptz", "TIMESTAMP(6) WITH TIME ZONE"),
+                    Map.entry("uuid", "UUID")),
+            Map.of("text", "VARCHAR", "bytea", "VARBINARY"),
+            Integer.MAX_VALUE,
+            1_000,
+            100);
 
     H2Dialect(Connection connection, ZoneId zone) throws SQLException {
         super(connection, zone, TYPES);
@@ -24,7 +38,8 @@ final class H2Dialect extends StandardDialect {
 
     @Override
     boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT 1 FROM INFORMATION_SCHEMA.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?")) {
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT 1 FROM INFORMATION_SCHEMA.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?")) {
             query.setString(1, schema);
             query.setString(2, table);
             try (ResultSet row = query.executeQuery()) {

@@ -22,10 +22,13 @@ final class MysqlDialect extends StandardDialect {
      * Error codes caused by a row whose SQLSTATE does not say so: a missing value for a column without a default; a
      * truncated, invalid or overlong value; invalid JSON; a check constraint in either database; a trigger's signal.
      */
-    private static final Set<Integer> RECORD_ERROR_CODES = Set.of(1048, 1062, 1264, 1265, 1292, 1364, 1366, 1406, 1411, 1451, 1452, 1644, 3140, 3819, 4025);
+    private static final Set<Integer> RECORD_ERROR_CODES =
+            Set.of(1048, 1062, 1264, 1265, 1292, 1364, 1366, 1406, 1411, 1451, 1452, 1644, 3140, 3819, 4025);
+
     private static final int MAX_KEY_LENGTH = 768;
     private static final String BITS = "bit varying";
-    private static final Pattern SPATIAL = Pattern.compile("geometry|geom(etry)?collection|(multi)?(point|linestring|polygon)");
+    private static final Pattern SPATIAL =
+            Pattern.compile("geometry|geom(etry)?collection|(multi)?(point|linestring|polygon)");
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"");
 
     private MysqlDialect(Connection connection, ZoneId zone, StandardTypes types) throws SQLException {
@@ -34,23 +37,46 @@ final class MysqlDialect extends StandardDialect {
 
     static MysqlDialect of(Connection connection, ZoneId zone) throws SQLException {
         String version;
-        try (Statement query = connection.createStatement(); ResultSet row = query.executeQuery("SELECT VERSION()")) {
+        try (Statement query = connection.createStatement();
+                ResultSet row = query.executeQuery("SELECT VERSION()")) {
             row.next();
             version = row.getString(1).toLowerCase(Locale.ROOT);
         }
         // Keys that differ in case or in trailing spaces are distinct in the topic, so the collation must be binary.
-        String binaryCollation = " CHARACTER SET utf8mb4 COLLATE " + (version.contains("mariadb") ? "utf8mb4_nopad_bin" : version.startsWith("5.") ? "utf8mb4_bin" : "utf8mb4_0900_bin");
-        return new MysqlDialect(connection, zone, new StandardTypes(Map.ofEntries(
-                Map.entry("smallint", "SMALLINT"), Map.entry("integer", "INT"), Map.entry("bigint", "BIGINT"), Map.entry("real", "DOUBLE"), Map.entry("double precision", "DOUBLE"),
-                Map.entry("boolean", "BOOLEAN"), Map.entry("numeric", "DECIMAL"), Map.entry("text", "LONGTEXT CHARACTER SET utf8mb4"), Map.entry("bytea", "LONGBLOB"),
-                Map.entry("jsonb", "JSON"), Map.entry("date", "DATE"), Map.entry("time", "TIME(6)"), Map.entry("timestamptz", "DATETIME(6)"), Map.entry("uuid", "CHAR(36)")),
-                Map.of("text", "VARCHAR(%d)" + binaryCollation, "bytea", "VARBINARY(%d)"), MAX_KEY_LENGTH, 65, 30));
+        String binaryCollation = " CHARACTER SET utf8mb4 COLLATE "
+                + (version.contains("mariadb")
+                        ? "utf8mb4_nopad_bin"
+                        : version.startsWith("5.") ? "utf8mb4_bin" : "utf8mb4_0900_bin");
+        return new MysqlDialect(
+                connection,
+                zone,
+                new StandardTypes(
+                        Map.ofEntries(
+                                Map.entry("smallint", "SMALLINT"),
+                                Map.entry("integer", "INT"),
+                                Map.entry("bigint", "BIGINT"),
+                                Map.entry("real", "DOUBLE"),
+                                Map.entry("double precision", "DOUBLE"),
+                                Map.entry("boolean", "BOOLEAN"),
+                                Map.entry("numeric", "DECIMAL"),
+                                Map.entry("text", "LONGTEXT CHARACTER SET utf8mb4"),
+                                Map.entry("bytea", "LONGBLOB"),
+                                Map.entry("jsonb", "JSON"),
+                                Map.entry("date", "DATE"),
+                                Map.entry("time", "TIME(6)"),
+                                Map.entry("timestamptz", "DATETIME(6)"),
+                                Map.entry("uuid", "CHAR(36)")),
+                        Map.of("text", "VARCHAR(%d)" + binaryCollation, "bytea", "VARBINARY(%d)"),
+                        MAX_KEY_LENGTH,
+                        65,
+                        30));
     }
 
     /** Configures a session for the statements that this dialect generates. */
     static void prepare(Connection connection) throws SQLException {
         try (Statement settings = connection.createStatement()) {
-            settings.execute("SET SESSION time_zone = '+00:00', SESSION sql_mode = CONCAT(@@SESSION.sql_mode, ',ANSI_QUOTES,STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO')");
+            settings.execute("SET SESSION time_zone = '+00:00', SESSION sql_mode = CONCAT(@@SESSION.sql_mode,"
+                    + " ',ANSI_QUOTES,STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO')");
         }
         connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     }
@@ -67,7 +93,13 @@ final class MysqlDialect extends StandardDialect {
 
     @Override
     boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
-        return !queryString(connection, "SELECT 'yes' FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? LIMIT 1", schema, table).isEmpty();
+        return !queryString(
+                        connection,
+                        "SELECT 'yes' FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND"
+                                + " EVENT_OBJECT_TABLE = ? LIMIT 1",
+                        schema,
+                        table)
+                .isEmpty();
     }
 
     /** @return the first column of the first row, or an empty string */
@@ -95,7 +127,9 @@ final class MysqlDialect extends StandardDialect {
             return BITS;
         }
         // A TIMESTAMP is an instant; a DATETIME is a local date and time.
-        return name.startsWith("timestamp") ? "timestamp with time zone" : name.startsWith("year") ? "smallint" : super.typeOf(jdbcType, typeName, size);
+        return name.startsWith("timestamp")
+                ? "timestamp with time zone"
+                : name.startsWith("year") ? "smallint" : super.typeOf(jdbcType, typeName, size);
     }
 
     /** Bits arrive as a string of 0s and 1s, which would otherwise be read as a decimal number. */
@@ -112,7 +146,9 @@ final class MysqlDialect extends StandardDialect {
         }
         List<String> changed = shape.updatedColumns().isEmpty() ? shape.key().subList(0, 1) : shape.updatedColumns();
         return insert(shape, "INSERT") + parameters(shape) + " ON DUPLICATE KEY UPDATE "
-                + changed.stream().map(column -> TableName.quote(column) + " = VALUES(" + TableName.quote(column) + ")").collect(Collectors.joining(", "));
+                + changed.stream()
+                        .map(column -> TableName.quote(column) + " = VALUES(" + TableName.quote(column) + ")")
+                        .collect(Collectors.joining(", "));
     }
 
     @Override
@@ -122,15 +158,20 @@ final class MysqlDialect extends StandardDialect {
 
     @Override
     public String makeTransactionalSql(Connection connection, Table table) throws SQLException {
-        String engine = queryString(connection, "SELECT t.ENGINE FROM information_schema.TABLES t JOIN information_schema.ENGINES e ON e.ENGINE = t.ENGINE "
-                + "WHERE t.TABLE_SCHEMA = ? AND t.TABLE_NAME = ? AND e.TRANSACTIONS <> 'YES'",
+        String engine = queryString(
+                connection,
+                "SELECT t.ENGINE FROM information_schema.TABLES t JOIN information_schema.ENGINES e ON e.ENGINE ="
+                        + " t.ENGINE WHERE t.TABLE_SCHEMA = ? AND t.TABLE_NAME = ? AND e.TRANSACTIONS <> 'YES'",
                 splitName(connection, table));
         return engine.isEmpty() ? null : "ALTER TABLE " + table.name().replace('"', '`') + " ENGINE=InnoDB";
     }
 
     /** @return the table's database and name */
     private static String[] splitName(Connection connection, Table table) throws SQLException {
-        List<String> parts = QUOTED.matcher(table.name()).results().map(part -> part.group(1).replace("\"\"", "\"")).toList();
+        List<String> parts = QUOTED.matcher(table.name())
+                .results()
+                .map(part -> part.group(1).replace("\"\"", "\""))
+                .toList();
         return new String[] {parts.size() == 2 ? parts.getFirst() : connection.getCatalog(), parts.getLast()};
     }
 
@@ -141,7 +182,9 @@ final class MysqlDialect extends StandardDialect {
 
     /** The drivers parse double quotes as strings with backslash escapes, and would misplace the parameters. */
     static String withBackticks(String sql) {
-        return QUOTED.matcher(sql).replaceAll(name -> Matcher.quoteReplacement("`" + name.group(1).replace("\"\"", "\"").replace("`", "``") + "`"));
+        return QUOTED.matcher(sql)
+                .replaceAll(name -> Matcher.quoteReplacement(
+                        "`" + name.group(1).replace("\"\"", "\"").replace("`", "``") + "`"));
     }
 
     @Override
@@ -151,15 +194,25 @@ final class MysqlDialect extends StandardDialect {
 
     @Override
     public List<String> addColumns(Table table, Map<String, String> columns) {
-        return super.addColumns(table, columns).stream().map(MysqlDialect::withBackticks).toList();
+        return super.addColumns(table, columns).stream()
+                .map(MysqlDialect::withBackticks)
+                .toList();
     }
 
     /** MySQL requires the full column definition to be repeated. */
     @Override
     public String allowNull(Connection connection, Table table, String column) throws SQLException {
         String[] nameParts = splitName(connection, table);
-        String type = queryString(connection, "SELECT CONCAT(COLUMN_TYPE, COALESCE(CONCAT(' COLLATE ', COLLATION_NAME), '')) FROM information_schema.COLUMNS"
-                + " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND COLUMN_NAME = ?", nameParts[0], nameParts[1], column);
-        return type.isEmpty() ? null : withBackticks("ALTER TABLE " + table.name() + " MODIFY " + TableName.quote(column)) + " " + type + " NULL";
+        String type = queryString(
+                connection,
+                "SELECT CONCAT(COLUMN_TYPE, COALESCE(CONCAT(' COLLATE ', COLLATION_NAME), '')) FROM"
+                        + " information_schema.COLUMNS WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND COLUMN_NAME = ?",
+                nameParts[0],
+                nameParts[1],
+                column);
+        return type.isEmpty()
+                ? null
+                : withBackticks("ALTER TABLE " + table.name() + " MODIFY " + TableName.quote(column)) + " " + type
+                        + " NULL";
     }
 }

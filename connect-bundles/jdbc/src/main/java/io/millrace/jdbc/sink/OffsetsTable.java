@@ -35,8 +35,17 @@ record OffsetsTable(Table table) {
             return found;
         }
         Map<String, String> columns = new LinkedHashMap<>();
-        SinkOffsetStore.columns().forEach((name, type) -> columns.put(dialect.nameFor(name), dialect.declaredType(type, null, type.equals("text") ? SinkOffsetStore.key().size() : 0)));
-        String create = dialect.createTable(name(config), columns, SinkOffsetStore.key().stream().map(dialect::nameFor).toList());
+        SinkOffsetStore.columns()
+                .forEach((name, type) -> columns.put(
+                        dialect.nameFor(name),
+                        dialect.declaredType(
+                                type,
+                                null,
+                                type.equals("text") ? SinkOffsetStore.key().size() : 0)));
+        String create = dialect.createTable(
+                name(config),
+                columns,
+                SinkOffsetStore.key().stream().map(dialect::nameFor).toList());
         SQLException failure = new SQLException("the table does not exist after CREATE TABLE", "42P01");
         try (var statement = connection.createStatement()) {
             statement.execute(create);
@@ -51,8 +60,10 @@ record OffsetsTable(Table table) {
             throw failure;
         }
         if (found == null) {
-            throw new ConnectException("cannot create the offsets table " + name(config) + ": " + failure.getMessage() + "; create it as a privileged user with: "
-                    + create + "; or set delivery=at-least-once", failure);
+            throw new ConnectException(
+                    "cannot create the offsets table " + name(config) + ": " + failure.getMessage()
+                            + "; create it as a privileged user with: " + create + "; or set delivery=at-least-once",
+                    failure);
         }
         return found;
     }
@@ -66,8 +77,10 @@ record OffsetsTable(Table table) {
             if (!isAccessDenied(e)) {
                 throw e;
             }
-            throw new ConnectException("cannot write to the offsets table " + name(config) + ": " + e.getMessage()
-                    + "; grant SELECT, INSERT, UPDATE and DELETE on it, or set delivery=at-least-once", e);
+            throw new ConnectException(
+                    "cannot write to the offsets table " + name(config) + ": " + e.getMessage()
+                            + "; grant SELECT, INSERT, UPDATE and DELETE on it, or set delivery=at-least-once",
+                    e);
         }
     }
 

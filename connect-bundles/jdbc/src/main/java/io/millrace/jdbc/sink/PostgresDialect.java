@@ -48,12 +48,16 @@ final class PostgresDialect implements Dialect {
     @Override
     public String reasonNotToInfer(Connection connection, TableName name) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("""
-                SELECT slot_name, current_database() FROM pg_replication_slots JOIN pg_publication_tables ON schemaname = ? AND tablename = ?
-                WHERE database = current_database() AND plugin = 'pgoutput' LIMIT 1""")) {
+            SELECT slot_name, current_database() FROM pg_replication_slots JOIN pg_publication_tables ON schemaname = ? AND tablename = ?
+            WHERE database = current_database() AND plugin = 'pgoutput' LIMIT 1\
+            """)) {
             query.setString(1, name.schema());
             query.setString(2, name.table());
             try (ResultSet row = query.executeQuery()) {
-                return !row.next() ? null : name.quoted() + " of the database " + row.getString(2) + " is itself being captured (replication slot " + row.getString(1) + ")";
+                return !row.next()
+                        ? null
+                        : name.quoted() + " of the database " + row.getString(2)
+                                + " is itself being captured (replication slot " + row.getString(1) + ")";
             }
         }
     }
@@ -65,20 +69,29 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public String createTable(TableName name, Map<String, String> columns, List<String> key) {
-        return "CREATE TABLE IF NOT EXISTS " + name.quoted() + " (" + columns.entrySet().stream().map(column -> TableName.quote(column.getKey()) + " " + column.getValue())
-                .collect(Collectors.joining(", ")) + (key.isEmpty() ? "" : ", PRIMARY KEY (" + TableName.quote(key) + ")") + ")";
+        return "CREATE TABLE IF NOT EXISTS " + name.quoted() + " ("
+                + columns.entrySet().stream()
+                        .map(column -> TableName.quote(column.getKey()) + " " + column.getValue())
+                        .collect(Collectors.joining(", "))
+                + (key.isEmpty() ? "" : ", PRIMARY KEY (" + TableName.quote(key) + ")") + ")";
     }
 
     @Override
     public List<String> addColumns(Table table, Map<String, String> columns) {
-        return List.of("ALTER TABLE " + table.name() + columns.entrySet().stream()
-                .map(column -> " ADD COLUMN IF NOT EXISTS " + TableName.quote(column.getKey()) + " " + column.getValue()).collect(Collectors.joining(",")));
+        return List.of("ALTER TABLE " + table.name()
+                + columns.entrySet().stream()
+                        .map(column -> " ADD COLUMN IF NOT EXISTS " + TableName.quote(column.getKey()) + " "
+                                + column.getValue())
+                        .collect(Collectors.joining(",")));
     }
 
     @Override
     public List<String> widenColumns(Table table, Map<String, String> columns) {
-        return List.of("ALTER TABLE " + table.name() + columns.entrySet().stream()
-                .map(column -> " ALTER COLUMN " + TableName.quote(column.getKey()) + " TYPE " + column.getValue()).collect(Collectors.joining(",")));
+        return List.of("ALTER TABLE " + table.name()
+                + columns.entrySet().stream()
+                        .map(column ->
+                                " ALTER COLUMN " + TableName.quote(column.getKey()) + " TYPE " + column.getValue())
+                        .collect(Collectors.joining(",")));
     }
 
     @Override
@@ -112,7 +125,8 @@ final class PostgresDialect implements Dialect {
     /** Skips child tables, which have their own topics. */
     @Override
     public String deleteAll(Connection connection, Table table) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT relkind = 'r' FROM pg_class WHERE oid = to_regclass(?)")) {
+        try (PreparedStatement query =
+                connection.prepareStatement("SELECT relkind = 'r' FROM pg_class WHERE oid = to_regclass(?)")) {
             query.setString(1, table.name());
             try (ResultSet row = query.executeQuery()) {
                 return "DELETE FROM " + (row.next() && row.getBoolean(1) ? "ONLY " : "") + table.name();

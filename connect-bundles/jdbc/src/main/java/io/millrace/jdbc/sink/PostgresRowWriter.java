@@ -89,8 +89,14 @@ final class PostgresRowWriter implements RowWriter {
             case "int4" -> values(changes, column, new Integer[changes.size()], value -> ((Long) value).intValue());
             case "int2" -> values(changes, column, new Short[changes.size()], value -> ((Long) value).shortValue());
             // Widening a float to a double would add spurious digits.
-            case "float8" -> values(changes, column, new Double[changes.size()],
-                    value -> value instanceof Float number ? Double.valueOf(number.toString()) : (Double) ((Number) value).doubleValue());
+            case "float8" ->
+                values(
+                        changes,
+                        column,
+                        new Double[changes.size()],
+                        value -> value instanceof Float number
+                                ? Double.valueOf(number.toString())
+                                : (Double) ((Number) value).doubleValue());
             case "bool" -> values(changes, column, new Boolean[changes.size()], value -> (Boolean) value);
             case "text" -> values(changes, column, new String[changes.size()], Object::toString);
             case "bytea" -> values(changes, column, new byte[changes.size()][], value -> (byte[]) value);
@@ -107,42 +113,60 @@ final class PostgresRowWriter implements RowWriter {
     }
 
     private String statement() {
-        String parameters = arrays.stream().map(array -> "?::" + array.elementType() + "[]").collect(Collectors.joining(", "));
-        String aliases = IntStream.range(0, arrays.size()).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
+        String parameters =
+                arrays.stream().map(array -> "?::" + array.elementType() + "[]").collect(Collectors.joining(", "));
+        String aliases =
+                IntStream.range(0, arrays.size()).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
         String source = "unnest(" + parameters + ") AS v(" + aliases + ")";
         String table = shape.table().name();
         if (shape.deletes()) {
             return "DELETE FROM " + table + " t USING " + source + " WHERE " + matches("t.");
         }
         // A GENERATED ALWAYS identity column can be set on insert with an override, but never updated.
-        String overriding = Collections.disjoint(shape.columns(), shape.table().rules().alwaysIdentity()) ? "" : " OVERRIDING SYSTEM VALUE";
+        String overriding =
+                Collections.disjoint(shape.columns(), shape.table().rules().alwaysIdentity())
+                        ? ""
+                        : " OVERRIDING SYSTEM VALUE";
         String insert = "INSERT INTO " + table + " (" + TableName.quote(shape.columns()) + ")" + overriding + " SELECT "
                 + shape.columns().stream().map(this::value).collect(Collectors.joining(", ")) + " FROM ";
         if (shape.mode() != InsertMode.UPSERT) {
             return shape.mode() == InsertMode.INSERT ? insert + source : update(source);
         }
-        String conflict = " ON CONFLICT (" + TableName.quote(shape.key()) + ") DO " + (shape.updatedColumns().isEmpty() ? "NOTHING" : "UPDATE SET "
-                + assignments(column -> "excluded." + TableName.quote(column)));
-        return shape.updatesFirst() ? "WITH v AS (SELECT * FROM " + source + "), u AS (" + updateExisting() + ") " + insert + "v WHERE NOT EXISTS (SELECT FROM u WHERE "
-                + matches("u.") + ")" + conflict : insert + source + conflict;
+        String conflict = " ON CONFLICT (" + TableName.quote(shape.key()) + ") DO "
+                + (shape.updatedColumns().isEmpty()
+                        ? "NOTHING"
+                        : "UPDATE SET " + assignments(column -> "excluded." + TableName.quote(column)));
+        return shape.updatesFirst()
+                ? "WITH v AS (SELECT * FROM " + source + "), u AS (" + updateExisting() + ") " + insert
+                        + "v WHERE NOT EXISTS (SELECT FROM u WHERE " + matches("u.") + ")" + conflict
+                : insert + source + conflict;
     }
 
     /** Returns SQL that updates the existing rows and yields their keys. */
     private String updateExisting() {
-        String keys = shape.key().stream().map(column -> "t." + TableName.quote(column)).collect(Collectors.joining(", "));
-        return shape.updatedColumns().isEmpty() ? "SELECT " + keys + " FROM " + shape.table().name() + " t, v WHERE " + matches("t.") : update("v") + " RETURNING " + keys;
+        String keys = shape.key().stream()
+                .map(column -> "t." + TableName.quote(column))
+                .collect(Collectors.joining(", "));
+        return shape.updatedColumns().isEmpty()
+                ? "SELECT " + keys + " FROM " + shape.table().name() + " t, v WHERE " + matches("t.")
+                : update("v") + " RETURNING " + keys;
     }
 
     private String update(String source) {
-        return "UPDATE " + shape.table().name() + " t SET " + assignments(this::value) + " FROM " + source + " WHERE " + matches("t.");
+        return "UPDATE " + shape.table().name() + " t SET " + assignments(this::value) + " FROM " + source + " WHERE "
+                + matches("t.");
     }
 
     private String assignments(UnaryOperator<String> value) {
-        return shape.updatedColumns().stream().map(column -> TableName.quote(column) + " = " + value.apply(column)).collect(Collectors.joining(", "));
+        return shape.updatedColumns().stream()
+                .map(column -> TableName.quote(column) + " = " + value.apply(column))
+                .collect(Collectors.joining(", "));
     }
 
     private String matches(String row) {
-        return shape.key().stream().map(column -> row + TableName.quote(column) + " = " + value(column)).collect(Collectors.joining(" AND "));
+        return shape.key().stream()
+                .map(column -> row + TableName.quote(column) + " = " + value(column))
+                .collect(Collectors.joining(" AND "));
     }
 
     private String value(String column) {

@@ -43,7 +43,13 @@ final class RunWriter {
             }
             if (!shape.writesNothing()) {
                 try {
-                    shape.writer().write(connection, runs.subList(next, end), shape.writer().streams() && !explicitBatchSize && maxRows == batchSize ? MAX_STREAMED_ROWS : maxRows);
+                    shape.writer()
+                            .write(
+                                    connection,
+                                    runs.subList(next, end),
+                                    shape.writer().streams() && !explicitBatchSize && maxRows == batchSize
+                                            ? MAX_STREAMED_ROWS
+                                            : maxRows);
                 } catch (BatchUpdateException e) {
                     throw unwrap(e);
                 }

@@ -29,12 +29,16 @@ final class SchemaEvolver {
 
     /** Creates the table for one topic's rows, with a column for every field whose type is known. */
     void create(Connection connection, TableName name, List<Row> rows) throws SQLException {
-        List<String> key = rows.getFirst().key().keySet().stream().map(dialect::nameFor).toList();
+        List<String> key =
+                rows.getFirst().key().keySet().stream().map(dialect::nameFor).toList();
         execute(connection, dialect.createTable(name, missingColumns(rows, column -> false, key), key));
     }
 
     boolean needsChange(Table table, List<Row> rows) {
-        return !missingColumns(rows, column -> table.column(column) != null, List.of()).isEmpty() || !widerTypes(table, rows).isEmpty() || !droppedRequiredColumns(table, rows).isEmpty();
+        return !missingColumns(rows, column -> table.column(column) != null, List.of())
+                        .isEmpty()
+                || !widerTypes(table, rows).isEmpty()
+                || !droppedRequiredColumns(table, rows).isEmpty();
     }
 
     /**
@@ -52,7 +56,9 @@ final class SchemaEvolver {
                 Set<String> absent = new HashSet<>(required);
                 row.columns().keySet().forEach(field -> absent.remove(table.column(dialect.storedName(field))));
                 absent.removeIf(column -> table.rules().computed().contains(column)
-                        || table.rules().unique().size() == 1 && table.rules().unique().getFirst() != null && table.rules().unique().getFirst().contains(column));
+                        || table.rules().unique().size() == 1
+                                && table.rules().unique().getFirst() != null
+                                && table.rules().unique().getFirst().contains(column));
                 dropped.addAll(absent);
             }
         }
@@ -67,7 +73,11 @@ final class SchemaEvolver {
             for (Row row : rows) {
                 Object value = row.columns().get(limit.getKey());
                 String type = current == null ? null : current.widerType(value);
-                if (type == null && current != null && value instanceof String text && row.origin() == Row.Origin.CAPTURED && !unavailable.is(text)) {
+                if (type == null
+                        && current != null
+                        && value instanceof String text
+                        && row.origin() == Row.Origin.CAPTURED
+                        && !unavailable.is(text)) {
                     type = current.typeForString(text);
                 }
                 if (type != null) {
@@ -125,7 +135,8 @@ final class SchemaEvolver {
                 if (type != null) {
                     known.add(field);
                     String column = dialect.nameFor(field);
-                    columns.putIfAbsent(column, dialect.declaredType(type, schema, key.contains(column) ? key.size() : 0));
+                    columns.putIfAbsent(
+                            column, dialect.declaredType(type, schema, key.contains(column) ? key.size() : 0));
                 }
             }
         }
@@ -139,7 +150,8 @@ final class SchemaEvolver {
     }
 
     private static Schema schema(Row row, String field) {
-        for (Schema schema : new Schema[] {row.record().valueSchema(), row.record().keySchema()}) {
+        for (Schema schema :
+                new Schema[] {row.record().valueSchema(), row.record().keySchema()}) {
             if (schema != null && schema.type() == Schema.Type.STRUCT && schema.field(field) != null) {
                 return schema.field(field).schema();
             }
@@ -169,12 +181,18 @@ final class SchemaEvolver {
             switch (schema.name()) {
                 case Decimal.LOGICAL_NAME, "io.debezium.data.VariableScaleDecimal":
                     return "numeric";
-                case "org.apache.kafka.connect.data.Timestamp", "io.debezium.time.ZonedTimestamp", "io.debezium.time.Timestamp",
-                        "io.debezium.time.MicroTimestamp", "io.debezium.time.NanoTimestamp":
+                case "org.apache.kafka.connect.data.Timestamp",
+                        "io.debezium.time.ZonedTimestamp",
+                        "io.debezium.time.Timestamp",
+                        "io.debezium.time.MicroTimestamp",
+                        "io.debezium.time.NanoTimestamp":
                     return "timestamptz";
                 case "org.apache.kafka.connect.data.Date", "io.debezium.time.Date":
                     return "date";
-                case "org.apache.kafka.connect.data.Time", "io.debezium.time.Time", "io.debezium.time.MicroTime", "io.debezium.time.NanoTime":
+                case "org.apache.kafka.connect.data.Time",
+                        "io.debezium.time.Time",
+                        "io.debezium.time.MicroTime",
+                        "io.debezium.time.NanoTime":
                     return "time";
                 case "io.debezium.data.Json":
                     return "jsonb";

@@ -28,23 +28,31 @@ final class Shape {
         this.mode = mode;
         this.deletes = deletes;
         this.fields = fields;
-        this.columns = fields.stream().map(field -> column(dialect, table, field)).toList();
+        this.columns =
+                fields.stream().map(field -> column(dialect, table, field)).toList();
         this.key = key.stream().map(field -> column(dialect, table, field)).toList();
         this.types = columns.stream().map(column -> table.columns().get(column)).toList();
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < columns.size(); i++) {
             if (!seen.add(columns.get(i))) {
-                throw new DataException("field " + fields.get(i) + " maps to column " + columns.get(i) + " of " + table.name()
-                        + ", as does another field: " + (table.caseless().isEmpty() ? "PostgreSQL truncates names to 63 bytes" : "column names are case-insensitive")
-                        + "; rename one of them with a transform");
+                throw new DataException(
+                        "field " + fields.get(i) + " maps to column " + columns.get(i) + " of " + table.name()
+                                + ", as does another field: "
+                                + (table.caseless().isEmpty()
+                                        ? "PostgreSQL truncates names to 63 bytes"
+                                        : "column names are case-insensitive")
+                                + "; rename one of them with a transform");
             }
         }
         if (!deletes && mode == InsertMode.UPSERT && !table.rules().isUnique(this.key)) {
-            throw new DataException("table " + table.name() + " has no primary key or unique index on the columns " + this.key
-                    + ", which insert.mode=upsert needs; add it: ALTER TABLE " + table.name() + " ADD PRIMARY KEY (" + TableName.quote(this.key) + ")");
+            throw new DataException("table " + table.name() + " has no primary key or unique index on the columns "
+                    + this.key + ", which insert.mode=upsert needs; add it: ALTER TABLE " + table.name()
+                    + " ADD PRIMARY KEY (" + TableName.quote(this.key) + ")");
         }
         if (!deletes && mode == InsertMode.UPSERT && table.rules().hasRewriteRules()) {
-            throw new DataException("table " + table.name() + " has rules for INSERT or UPDATE, so PostgreSQL does not allow an upsert; remove them with DROP RULE");
+            throw new DataException("table " + table.name()
+                    + " has rules for INSERT or UPDATE, so PostgreSQL does not allow an upsert; remove them"
+                    + " with DROP RULE");
         }
         this.writer = dialect.writer(this);
     }
@@ -64,8 +72,8 @@ final class Shape {
     private static String column(Dialect dialect, Table table, String field) {
         String column = table.column(dialect.storedName(field));
         if (column == null) {
-            throw new DataException("table " + table.name() + " has no column " + field + "; add it, set auto.evolve=true, or leave the field out with "
-                    + "fields.whitelist");
+            throw new DataException("table " + table.name() + " has no column " + field
+                    + "; add it, set auto.evolve=true, or leave the field out with " + "fields.whitelist");
         }
         return column;
     }
@@ -118,13 +126,18 @@ final class Shape {
 
     /** Columns that an update writes. */
     List<String> updatedColumns() {
-        return columns.stream().filter(column -> !key.contains(column) && !table.rules().alwaysIdentity().contains(column)).toList();
+        return columns.stream()
+                .filter(column ->
+                        !key.contains(column) && !table.rules().alwaysIdentity().contains(column))
+                .toList();
     }
 
     /** Whether a row may be reordered ahead of earlier rows with other keys. */
     boolean mayReorder() {
         TableRules rules = table.rules();
-        return rules.onlyKeyMatters(key) && rules.exact().containsAll(key) && (deletes || columns.containsAll(rules.sequenced()));
+        return rules.onlyKeyMatters(key)
+                && rules.exact().containsAll(key)
+                && (deletes || columns.containsAll(rules.sequenced()));
     }
 
     /** Whether a later row with the same key and shape supersedes an earlier one. */
@@ -139,7 +152,9 @@ final class Shape {
 
     /** Whether a run may have several rows. A join applies them in any order and picks any of two with equal keys. */
     boolean allowsMultipleRows() {
-        return deletes || writer.writesInOrder() || mode != InsertMode.UPDATE && !updatesFirst()
+        return deletes
+                || writer.writesInOrder()
+                || mode != InsertMode.UPDATE && !updatesFirst()
                 || table.rules().onlyKeyMatters(key) && table.rules().exact().containsAll(key);
     }
 

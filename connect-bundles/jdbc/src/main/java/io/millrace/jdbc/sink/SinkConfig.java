@@ -17,9 +17,18 @@ import org.apache.kafka.common.config.ConfigException;
 /** The sink's settings. Names and defaults follow those of the common JDBC sink connectors. */
 public final class SinkConfig extends AbstractConfig {
 
-    enum InsertMode { INSERT, UPSERT, UPDATE }
+    enum InsertMode {
+        INSERT,
+        UPSERT,
+        UPDATE
+    }
 
-    enum KeyMode { NONE, KAFKA, RECORD_KEY, RECORD_VALUE }
+    enum KeyMode {
+        NONE,
+        KAFKA,
+        RECORD_KEY,
+        RECORD_VALUE
+    }
 
     public static final String URL = "connection.url";
     public static final String DELIVERY = "delivery";
@@ -28,37 +37,135 @@ public final class SinkConfig extends AbstractConfig {
     static final String NUL_REPLACEMENT = "text.nul.replacement";
     /** The default name of the offsets table. */
     public static final String OFFSETS = "millrace_offsets";
+
     private static final String EXACTLY_ONCE = "exactly-once";
     private static final String AUTO = "auto";
 
     public static final ConfigDef DEFINITION = new ConfigDef()
-            .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, new DatabaseUrl(), Importance.HIGH,
-                    "JDBC URL of the database: jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database, jdbc:sqlite:/path/to/file.db, ...")
+            .define(
+                    URL,
+                    Type.STRING,
+                    ConfigDef.NO_DEFAULT_VALUE,
+                    new DatabaseUrl(),
+                    Importance.HIGH,
+                    "JDBC URL of the database: jdbc:postgresql://host:port/database,"
+                            + " jdbc:mariadb://host:port/database, jdbc:sqlite:/path/to/file.db, ...")
             .define("connection.user", Type.STRING, "", Importance.HIGH, "User name")
             .define("connection.password", Type.PASSWORD, "", Importance.HIGH, "Password")
-            .define(EnumSetting.define("insert.mode", "insert", List.of("insert", "upsert", "update"), Importance.HIGH,
+            .define(EnumSetting.define(
+                    "insert.mode",
+                    "insert",
+                    List.of("insert", "upsert", "update"),
+                    Importance.HIGH,
                     "insert adds rows, upsert inserts or updates by key, update changes only existing rows"))
-            .define(EnumSetting.define("pk.mode", "none", List.of("none", "kafka", "record_key", "record_value"), Importance.HIGH,
+            .define(EnumSetting.define(
+                    "pk.mode",
+                    "none",
+                    List.of("none", "kafka", "record_key", "record_value"),
+                    Importance.HIGH,
                     "Source of the key columns: none, kafka (topic, partition and offset), record_key or record_value"))
-            .define("pk.fields", Type.LIST, List.of(), Importance.MEDIUM, "Key columns; if empty, all fields of the record's key")
-            .define("table.name.format", Type.STRING, "${topic}", Importance.MEDIUM, "Name of the table; ${topic} is the record's topic")
-            .define("fields.whitelist", Type.LIST, List.of(), Importance.MEDIUM, "Fields of the value to write; if empty, all fields")
-            .define("auto.create", Type.BOOLEAN, false, Importance.MEDIUM, "Create a missing table from the record's schema")
-            .define("auto.evolve", Type.BOOLEAN, false, Importance.MEDIUM, "Add missing columns from the record's schema")
-            .define("delete.enabled", Type.BOOLEAN, false, Importance.MEDIUM, "A tombstone deletes its row; requires pk.mode=record_key")
-            .define(TRUNCATE, Type.BOOLEAN, false, Importance.MEDIUM, "A captured TRUNCATE deletes all rows of the topic's table; the CDC connector needs skipped.operations=none")
-            .define(NUL_REPLACEMENT, Type.STRING, null, Importance.LOW, "Replaces the character U+0000, which PostgreSQL cannot store, in strings; an empty value removes it")
-            .define(EnumSetting.define(DELIVERY, AUTO, List.of(AUTO, EXACTLY_ONCE, "at-least-once"), Importance.MEDIUM,
-                    "exactly-once stores the offsets in the database, in the transactions that write the rows; auto does so for insert.mode=insert, if the database permits it"))
-            .define(OFFSETS_TABLE, Type.STRING, OFFSETS, new ConfigDef.NonEmptyString(), Importance.LOW,
-                    "Table that stores the offsets, as schema.table if it is not in the connection's schema; created if missing")
-            .define("batch.size", Type.INT, 3000, Range.atLeast(1), Importance.MEDIUM, "Maximum number of rows per statement")
-            .define("db.timezone", Type.STRING, "UTC", new TimeZoneValidator(), Importance.MEDIUM,
-                    "Time zone assumed for values without one, such as 2026-03-01T10:11:12, in columns with a time zone")
-            .define("unavailable.value.placeholder", Type.STRING, "__debezium_unavailable_value", new ConfigDef.NonEmptyString(), Importance.LOW,
-                    "The CDC connector's placeholder for an unavailable value; must match its setting. Such a column keeps its current value")
-            .define("max.retries", Type.INT, 10, Range.atLeast(0), Importance.LOW, "Maximum number of retries of a batch while the database is unavailable")
-            .define("retry.backoff.ms", Type.INT, 3000, Range.atLeast(0), Importance.LOW, "Backoff before a batch is retried, in milliseconds");
+            .define(
+                    "pk.fields",
+                    Type.LIST,
+                    List.of(),
+                    Importance.MEDIUM,
+                    "Key columns; if empty, all fields of the record's key")
+            .define(
+                    "table.name.format",
+                    Type.STRING,
+                    "${topic}",
+                    Importance.MEDIUM,
+                    "Name of the table; ${topic} is the record's topic")
+            .define(
+                    "fields.whitelist",
+                    Type.LIST,
+                    List.of(),
+                    Importance.MEDIUM,
+                    "Fields of the value to write; if empty, all fields")
+            .define(
+                    "auto.create",
+                    Type.BOOLEAN,
+                    false,
+                    Importance.MEDIUM,
+                    "Create a missing table from the record's schema")
+            .define(
+                    "auto.evolve",
+                    Type.BOOLEAN,
+                    false,
+                    Importance.MEDIUM,
+                    "Add missing columns from the record's schema")
+            .define(
+                    "delete.enabled",
+                    Type.BOOLEAN,
+                    false,
+                    Importance.MEDIUM,
+                    "A tombstone deletes its row; requires pk.mode=record_key")
+            .define(
+                    TRUNCATE,
+                    Type.BOOLEAN,
+                    false,
+                    Importance.MEDIUM,
+                    "A captured TRUNCATE deletes all rows of the topic's table; the CDC connector needs"
+                            + " skipped.operations=none")
+            .define(
+                    NUL_REPLACEMENT,
+                    Type.STRING,
+                    null,
+                    Importance.LOW,
+                    "Replaces the character U+0000, which PostgreSQL cannot store, in strings; an empty value removes"
+                            + " it")
+            .define(EnumSetting.define(
+                    DELIVERY,
+                    AUTO,
+                    List.of(AUTO, EXACTLY_ONCE, "at-least-once"),
+                    Importance.MEDIUM,
+                    "exactly-once stores the offsets in the database, in the transactions that write the rows;"
+                            + " auto does so for insert.mode=insert, if the database permits it"))
+            .define(
+                    OFFSETS_TABLE,
+                    Type.STRING,
+                    OFFSETS,
+                    new ConfigDef.NonEmptyString(),
+                    Importance.LOW,
+                    "Table that stores the offsets, as schema.table if it is not in the connection's schema; created"
+                            + " if missing")
+            .define(
+                    "batch.size",
+                    Type.INT,
+                    3000,
+                    Range.atLeast(1),
+                    Importance.MEDIUM,
+                    "Maximum number of rows per statement")
+            .define(
+                    "db.timezone",
+                    Type.STRING,
+                    "UTC",
+                    new TimeZoneValidator(),
+                    Importance.MEDIUM,
+                    "Time zone assumed for values without one, such as 2026-03-01T10:11:12, in columns with a time"
+                            + " zone")
+            .define(
+                    "unavailable.value.placeholder",
+                    Type.STRING,
+                    "__debezium_unavailable_value",
+                    new ConfigDef.NonEmptyString(),
+                    Importance.LOW,
+                    "The CDC connector's placeholder for an unavailable value; must match its setting. Such a column"
+                            + " keeps its current value")
+            .define(
+                    "max.retries",
+                    Type.INT,
+                    10,
+                    Range.atLeast(0),
+                    Importance.LOW,
+                    "Maximum number of retries of a batch while the database is unavailable")
+            .define(
+                    "retry.backoff.ms",
+                    Type.INT,
+                    3000,
+                    Range.atLeast(0),
+                    Importance.LOW,
+                    "Backoff before a batch is retried, in milliseconds");
 
     public SinkConfig(Map<String, String> properties) {
         super(DEFINITION, properties, false);
@@ -73,7 +180,11 @@ public final class SinkConfig extends AbstractConfig {
     }
 
     public Endpoint endpoint() {
-        return new Endpoint(URL, getString(URL), getString("connection.user"), getPassword("connection.password").value());
+        return new Endpoint(
+                URL,
+                getString(URL),
+                getString("connection.user"),
+                getPassword("connection.password").value());
     }
 
     /** {@code auto} covers only inserts: upserts and updates are idempotent, and rewinding the group rewrites rows. */
@@ -90,10 +201,15 @@ public final class SinkConfig extends AbstractConfig {
     public Map<String, String> problems() {
         Map<String, String> problems = new HashMap<>();
         if (getBoolean("delete.enabled") && keyMode() != KeyMode.RECORD_KEY) {
-            problems.put("delete.enabled", "delete.enabled=true needs pk.mode=record_key, because a tombstone has only a key");
+            problems.put(
+                    "delete.enabled",
+                    "delete.enabled=true needs pk.mode=record_key, because a tombstone has only a key");
         }
         if (insertMode() != InsertMode.INSERT && keyMode() == KeyMode.NONE) {
-            problems.put("pk.mode", "insert.mode=" + getString("insert.mode") + " needs a key: set pk.mode to record_key, record_value or kafka");
+            problems.put(
+                    "pk.mode",
+                    "insert.mode=" + getString("insert.mode")
+                            + " needs a key: set pk.mode to record_key, record_value or kafka");
         }
         return problems;
     }
@@ -104,7 +220,9 @@ public final class SinkConfig extends AbstractConfig {
         @Override
         public void ensureValid(String name, Object value) {
             if (value != null && !new Endpoint(name, value.toString(), "", "").isWellFormed()) {
-                throw new ConfigException(name + " must have the form jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db");
+                throw new ConfigException(name
+                        + " must have the form jdbc:postgresql://host:port/database,"
+                        + " jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db");
             }
         }
 

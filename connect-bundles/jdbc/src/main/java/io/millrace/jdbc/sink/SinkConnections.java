@@ -11,12 +11,30 @@ import java.util.Map;
 /** Connections to the database that a sink writes to. */
 public final class SinkConnections {
 
-    private static final Map<String, String> POSTGRES = Map.of("connectTimeout", "5", "loginTimeout", "10", "tcpKeepAlive", "true",
+    private static final Map<String, String> POSTGRES = Map.of(
+            "connectTimeout",
+            "5",
+            "loginTimeout",
+            "10",
+            "tcpKeepAlive",
+            "true",
             // A frozen server keeps its connections open, so only a timeout detects it.
-            "socketTimeout", "30", "ApplicationName", "millrace-jdbc");
+            "socketTimeout",
+            "30",
+            "ApplicationName",
+            "millrace-jdbc");
     /** For both the MySQL and the MariaDB driver. Times are in milliseconds. */
-    private static final Map<String, String> MYSQL = Map.of("connectTimeout", "5000", "tcpKeepAlive", "true", "socketTimeout", "30000", "tinyInt1isBit", "false",
-            "rewriteBatchedStatements", "true");
+    private static final Map<String, String> MYSQL = Map.of(
+            "connectTimeout",
+            "5000",
+            "tcpKeepAlive",
+            "true",
+            "socketTimeout",
+            "30000",
+            "tinyInt1isBit",
+            "false",
+            "rewriteBatchedStatements",
+            "true");
     /** In milliseconds: how long a write waits for that of another connection. */
     private static final Map<String, String> SQLITE = Map.of("busy_timeout", "30000");
 
@@ -30,7 +48,11 @@ public final class SinkConnections {
     static Connection connect(SinkConfig config, DriverPlugins drivers) throws SQLException {
         Endpoint endpoint = config.endpoint();
         boolean mysql = endpoint.hasSubprotocol("mysql", "mariadb");
-        Connection connection = endpoint.connect(endpoint.isPostgres() ? POSTGRES : mysql ? MYSQL : endpoint.hasSubprotocol("sqlite") ? SQLITE : Map.of(), drivers);
+        Connection connection = endpoint.connect(
+                endpoint.isPostgres()
+                        ? POSTGRES
+                        : mysql ? MYSQL : endpoint.hasSubprotocol("sqlite") ? SQLITE : Map.of(),
+                drivers);
         try {
             if (endpoint.isPostgres()) {
                 prepare(connection, config.getString("db.timezone"));
@@ -51,8 +73,9 @@ public final class SinkConnections {
      */
     private static void prepare(Connection connection, String zone) throws SQLException {
         try (PreparedStatement settings = connection.prepareStatement("""
-                SELECT set_config('TimeZone', ?, false), (SELECT set_config(name, '10s', false) FROM pg_settings
-                WHERE name = 'client_connection_check_interval' AND setting = '0')""")) {
+            SELECT set_config('TimeZone', ?, false), (SELECT set_config(name, '10s', false) FROM pg_settings
+            WHERE name = 'client_connection_check_interval' AND setting = '0')\
+            """)) {
             settings.setString(1, zone);
             settings.execute();
         }

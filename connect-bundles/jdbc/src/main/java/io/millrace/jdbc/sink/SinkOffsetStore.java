@@ -93,7 +93,9 @@ final class SinkOffsetStore {
         long next = 0;
         int index = 0;
         for (SinkRecord record : records) {
-            if (partition == null || record.originalKafkaPartition() != partition.partition() || !record.originalTopic().equals(partition.topic())) {
+            if (partition == null
+                    || record.originalKafkaPartition() != partition.partition()
+                    || !record.originalTopic().equals(partition.topic())) {
                 if (partition != null) {
                     nextOffsets.put(partition, next);
                 }
@@ -126,8 +128,13 @@ final class SinkOffsetStore {
             state = new ClaimedPartition(topicId, claim(session.connection(), partition, topicId));
             claimed.put(partition, state);
             if (offset < state.next) {
-                LOG.info("connector {}: the database already has the records of {} up to offset {}; skipping redelivered records from offset {}", connector, partition,
-                        state.next - 1, offset);
+                LOG.info(
+                        "connector {}: the database already has the records of {} up to offset {}; skipping"
+                                + " redelivered records from offset {}",
+                        connector,
+                        partition,
+                        state.next - 1,
+                        offset);
             }
         }
         return state.next;
@@ -135,11 +142,28 @@ final class SinkOffsetStore {
 
     /** Claims the partition's row, waiting for another task's open transaction on it. Returns the next offset. */
     private long claim(Connection connection, TopicPartition partition, String topicId) throws SQLException {
-        if (executeUpdate(connection, "UPDATE " + table.name() + " SET " + table.column("task") + " = ? WHERE " + table.key(), taskId, connector, topicId, partition.partition()) == 0) {
-            executeUpdate(connection, "INSERT INTO " + table.name() + " (" + table.columns("task", "connector", "topic_id", "kafka_partition", "topic", "next_offset")
-                    + ") VALUES (?, ?, ?, ?, ?, ?)", taskId, connector, topicId, partition.partition(), partition.topic(), 0L);
+        if (executeUpdate(
+                        connection,
+                        "UPDATE " + table.name() + " SET " + table.column("task") + " = ? WHERE " + table.key(),
+                        taskId,
+                        connector,
+                        topicId,
+                        partition.partition())
+                == 0) {
+            executeUpdate(
+                    connection,
+                    "INSERT INTO " + table.name() + " ("
+                            + table.columns("task", "connector", "topic_id", "kafka_partition", "topic", "next_offset")
+                            + ") VALUES (?, ?, ?, ?, ?, ?)",
+                    taskId,
+                    connector,
+                    topicId,
+                    partition.partition(),
+                    partition.topic(),
+                    0L);
         }
-        try (PreparedStatement query = connection.prepareStatement("SELECT " + table.column("next_offset") + " FROM " + table.name() + " WHERE " + table.key())) {
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT " + table.column("next_offset") + " FROM " + table.name() + " WHERE " + table.key())) {
             bind(query, connector, topicId, partition.partition());
             try (ResultSet row = query.executeQuery()) {
                 long next = row.next() ? row.getLong(1) : 0;
@@ -155,16 +179,23 @@ final class SinkOffsetStore {
      * @throws SQLException if another task has claimed a partition
      */
     void store(Connection connection, Map<TopicPartition, Long> nextOffsets) throws SQLException {
-        String sql = "UPDATE " + table.name() + " SET " + table.column("next_offset") + " = ? WHERE " + table.key() + " AND " + table.column("task") + " = ?";
+        String sql = "UPDATE " + table.name() + " SET " + table.column("next_offset") + " = ? WHERE " + table.key()
+                + " AND " + table.column("task") + " = ?";
         try (PreparedStatement update = connection.prepareStatement(sql)) {
             for (Map.Entry<TopicPartition, Long> entry : nextOffsets.entrySet()) {
                 TopicPartition partition = entry.getKey();
                 ClaimedPartition state = claimed.get(partition);
                 if (state == null || entry.getValue() != state.next) {
-                    bind(update, entry.getValue(), connector, state == null ? "" : state.topicId, partition.partition(), taskId);
+                    bind(
+                            update,
+                            entry.getValue(),
+                            connector,
+                            state == null ? "" : state.topicId,
+                            partition.partition(),
+                            taskId);
                     if (update.executeUpdate() == 0) {
-                        throw new SQLException("partition " + partition + " was claimed by another task of connector " + connector + ", or its offsets were reset; "
-                                + "the batch was not written");
+                        throw new SQLException("partition " + partition + " was claimed by another task of connector "
+                                + connector + ", or its offsets were reset; " + "the batch was not written");
                     }
                 }
             }
@@ -199,13 +230,19 @@ final class SinkOffsetStore {
      *
      * @param partitions empty means all
      */
-    static void reset(Connection connection, OffsetsTable table, String connector, Collection<TopicPartition> partitions) throws SQLException {
+    static void reset(
+            Connection connection, OffsetsTable table, String connector, Collection<TopicPartition> partitions)
+            throws SQLException {
         String delete = "DELETE FROM " + table.name() + " WHERE " + table.column("connector") + " = ?";
         if (partitions.isEmpty()) {
             executeUpdate(connection, delete, connector);
         }
         for (TopicPartition partition : partitions) {
-            executeUpdate(connection, delete + " AND " + table.column("topic") + " = ? AND " + table.column("kafka_partition") + " = ?", connector, partition.topic(),
+            executeUpdate(
+                    connection,
+                    delete + " AND " + table.column("topic") + " = ? AND " + table.column("kafka_partition") + " = ?",
+                    connector,
+                    partition.topic(),
                     partition.partition());
         }
         connection.commit();

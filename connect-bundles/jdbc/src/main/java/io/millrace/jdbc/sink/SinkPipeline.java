@@ -51,22 +51,30 @@ public final class SinkPipeline {
     private final TransactionExecutor transactions;
     /** Rejected records of the current batch. Each is reported once, however often the batch is retried. */
     private final Set<SinkRecord> reported = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private Dialect dialect;
     private Changes changes;
     private Connection connection;
     /** Null until the first batch, and with at-least-once delivery. */
     private SinkOffsetStore offsetStore;
+
     private boolean deliveryResolved;
     private int failures;
     /** Incremented whenever the cached table metadata and offsets are invalidated. */
     private int epoch;
     /** The batch that is being written or has failed, and the one queued behind it. */
     private Batch inFlight;
+
     private Batch queued;
     private boolean lastWasLarge;
 
     /** @param topicIds maps a topic name to an id that changes when the topic is recreated */
-    public SinkPipeline(Map<String, String> properties, SinkTaskContext context, UnaryOperator<String> topicIds, DriverPlugins drivers, ToIntFunction<String> partitionCounts) {
+    public SinkPipeline(
+            Map<String, String> properties,
+            SinkTaskContext context,
+            UnaryOperator<String> topicIds,
+            DriverPlugins drivers,
+            ToIntFunction<String> partitionCounts) {
         this.config = new SinkConfig(properties);
         this.drivers = drivers;
         this.truncations = new Truncations(config, partitionCounts);
@@ -147,9 +155,15 @@ public final class SinkPipeline {
         try {
             connect();
             int batchEpoch = epoch;
-            SinkOffsetStore.Unwritten unwritten = offsetStore == null ? new SinkOffsetStore.Unwritten(records, Map.of()) : offsetStore.unwritten(this::idleConnection, records);
+            SinkOffsetStore.Unwritten unwritten = offsetStore == null
+                    ? new SinkOffsetStore.Unwritten(records, Map.of())
+                    : offsetStore.unwritten(this::idleConnection, records);
             Refusals refusals = new Refusals(true);
-            Batch batch = new Batch(unwritten.records(), changes.of(this::idleConnection, unwritten.records(), refusals), unwritten.nextOffsets(), batchEpoch);
+            Batch batch = new Batch(
+                    unwritten.records(),
+                    changes.of(this::idleConnection, unwritten.records(), refusals),
+                    unwritten.nextOffsets(),
+                    batchEpoch);
             return refusals.all().isEmpty() ? batch : null;
         } catch (SQLException e) {
             // The synchronous write runs into the same error and handles it.
@@ -252,12 +266,20 @@ public final class SinkPipeline {
 
     private void write(Collection<SinkRecord> records) throws SQLException {
         connect();
-        SinkOffsetStore.Unwritten unwritten = offsetStore == null ? new SinkOffsetStore.Unwritten(records, Map.of()) : offsetStore.unwritten(() -> connection, records);
+        SinkOffsetStore.Unwritten unwritten = offsetStore == null
+                ? new SinkOffsetStore.Unwritten(records, Map.of())
+                : offsetStore.unwritten(() -> connection, records);
         if (unwritten.records().isEmpty()) {
             return;
         }
         ErrantRecordReporter reporter = context.errantRecordReporter();
-        Refusals refusals = new Delivery(dialect, changes, writer, reporter != null, (target, rejected) -> commit(target, rejected, unwritten)).write(connection, unwritten.records());
+        Refusals refusals = new Delivery(
+                        dialect,
+                        changes,
+                        writer,
+                        reporter != null,
+                        (target, rejected) -> commit(target, rejected, unwritten))
+                .write(connection, unwritten.records());
         if (offsetStore == null) {
             // Report after the commit, so that a redelivered batch reports its bad records only once.
             refusals.all().forEach(refusal -> reporter.report(refusal.record(), refusal.problem()));
@@ -287,7 +309,8 @@ public final class SinkPipeline {
                     Thread.currentThread().interrupt();
                     throw new ConnectException("interrupted while reporting a rejected record", e);
                 } catch (ExecutionException e) {
-                    throw new ConnectException("cannot report a rejected record: " + e.getCause().getMessage(), e.getCause());
+                    throw new ConnectException(
+                            "cannot report a rejected record: " + e.getCause().getMessage(), e.getCause());
                 }
             }
         }
@@ -335,16 +358,24 @@ public final class SinkPipeline {
         slowDownAfter(e);
         if (failures++ >= config.getInt("max.retries")) {
             failures = 0;
-            return new ConnectException("cannot write " + records + " records to " + address + "; no record is skipped: " + e.getMessage(), e);
+            return new ConnectException(
+                    "cannot write " + records + " records to " + address + "; no record is skipped: " + e.getMessage(),
+                    e);
         }
         context.timeout(config.getInt("retry.backoff.ms"));
-        return new RetriableException("the database at " + address + " is unreachable or not accepting writes: " + e.getMessage() + "; no record is skipped, retry "
-                + failures + " of " + config.getInt("max.retries"), e);
+        return new RetriableException(
+                "the database at " + address + " is unreachable or not accepting writes: " + e.getMessage()
+                        + "; no record is skipped, retry " + failures + " of " + config.getInt("max.retries"),
+                e);
     }
 
     private void slowDownAfter(SQLException failure) {
         if (failure.getCause() instanceof SocketTimeoutException) {
-            LOG.warn("the database at {} did not respond in time; sending at most {} rows per round trip until it recovers", config.endpoint().redactedUrl(), writer.slowDown());
+            LOG.warn(
+                    "the database at {} did not respond in time; sending at most {} rows per round trip until it"
+                            + " recovers",
+                    config.endpoint().redactedUrl(),
+                    writer.slowDown());
         }
     }
 
@@ -387,11 +418,15 @@ public final class SinkPipeline {
                 SinkOffsetStore.reset(connection, table, properties.getOrDefault("name", ""), partitions);
             }
         } catch (SQLException e) {
-            String problem = "cannot reset the offsets in the database at " + config.endpoint().redactedUrl() + ": " + e.getMessage();
+            String problem = "cannot reset the offsets in the database at "
+                    + config.endpoint().redactedUrl() + ": " + e.getMessage();
             if (config.isExactlyOnce()) {
                 throw new ConnectException(problem, e);
             }
-            LOG.warn("connector {}: {}; they will apply if it is switched to delivery=exactly-once", properties.get("name"), problem);
+            LOG.warn(
+                    "connector {}: {}; they will apply if it is switched to delivery=exactly-once",
+                    properties.get("name"),
+                    problem);
         }
     }
 }

@@ -19,10 +19,24 @@ final class SqliteDialect extends StandardDialect {
     /** Primary result codes: constraint, too big, mismatch. */
     private static final List<Integer> RECORD_ERROR_CODES = List.of(19, 18, 20);
 
-    private static final StandardTypes TYPES = new StandardTypes(Map.ofEntries(
-            Map.entry("smallint", "INTEGER"), Map.entry("integer", "INTEGER"), Map.entry("bigint", "INTEGER"), Map.entry("real", "REAL"), Map.entry("double precision", "REAL"),
-            Map.entry("boolean", "BOOLEAN"), Map.entry("numeric", "NUMERIC"), Map.entry("text", "TEXT"), Map.entry("bytea", "BLOB"), Map.entry("date", "DATE"),
-            Map.entry("time", "TIME"), Map.entry("timestamptz", "TIMESTAMP")), Map.of(), Integer.MAX_VALUE, EXACT_DIGITS, EXACT_DIGITS);
+    private static final StandardTypes TYPES = new StandardTypes(
+            Map.ofEntries(
+                    Map.entry("smallint", "INTEGER"),
+                    Map.entry("integer", "INTEGER"),
+                    Map.entry("bigint", "INTEGER"),
+                    Map.entry("real", "REAL"),
+                    Map.entry("double precision", "REAL"),
+                    Map.entry("boolean", "BOOLEAN"),
+                    Map.entry("numeric", "NUMERIC"),
+                    Map.entry("text", "TEXT"),
+                    Map.entry("bytea", "BLOB"),
+                    Map.entry("date", "DATE"),
+                    Map.entry("time", "TIME"),
+                    Map.entry("timestamptz", "TIMESTAMP")),
+            Map.of(),
+            Integer.MAX_VALUE,
+            EXACT_DIGITS,
+            EXACT_DIGITS);
 
     SqliteDialect(Connection connection, ZoneId zone) throws SQLException {
         super(connection, zone, TYPES);
@@ -40,7 +54,8 @@ final class SqliteDialect extends StandardDialect {
 
     @Override
     boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT 1 FROM sqlite_master WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE")) {
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT 1 FROM sqlite_master WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE")) {
             query.setString(1, table);
             try (ResultSet row = query.executeQuery()) {
                 return row.next();
@@ -55,7 +70,11 @@ final class SqliteDialect extends StandardDialect {
         if (name.contains("int")) {
             return "bigint";
         }
-        if (name.contains("char") || name.contains("clob") || name.contains("text") || name.equals("uuid") || name.equals("json")) {
+        if (name.contains("char")
+                || name.contains("clob")
+                || name.contains("text")
+                || name.equals("uuid")
+                || name.equals("json")) {
             return "text";
         }
         if (name.contains("blob") || name.contains("binary")) {
@@ -70,23 +89,34 @@ final class SqliteDialect extends StandardDialect {
         if (name.startsWith("timestamp") || name.startsWith("datetime")) {
             return "timestamp without time zone";
         }
-        return name.startsWith("date") ? "date" : name.startsWith("time") ? "time without time zone" : name.startsWith("num") || name.startsWith("dec") ? "numeric" : "text";
+        return name.startsWith("date")
+                ? "date"
+                : name.startsWith("time")
+                        ? "time without time zone"
+                        : name.startsWith("num") || name.startsWith("dec") ? "numeric" : "text";
     }
 
     /** A decimal with more digits than a double can hold stays exact only as text. */
     @Override
     public String declaredType(String type, Schema schema, int keys) {
         if (type.equals("numeric")) {
-            String digits = schema == null || schema.parameters() == null ? null : schema.parameters().get("connect.decimal.precision");
-            return digits != null && Integer.parseInt(digits) <= EXACT_DIGITS ? super.declaredType(type, schema, keys) : "TEXT";
+            String digits = schema == null || schema.parameters() == null
+                    ? null
+                    : schema.parameters().get("connect.decimal.precision");
+            return digits != null && Integer.parseInt(digits) <= EXACT_DIGITS
+                    ? super.declaredType(type, schema, keys)
+                    : "TEXT";
         }
         return super.declaredType(type, schema, keys);
     }
 
     @Override
     String upsert(Shape shape) {
-        String assigned = shape.updatedColumns().stream().map(column -> TableName.quote(column) + " = excluded." + TableName.quote(column)).collect(Collectors.joining(", "));
-        return insert(shape, "INSERT") + parameters(shape) + " ON CONFLICT (" + TableName.quote(shape.key()) + ") DO " + (assigned.isEmpty() ? "NOTHING" : "UPDATE SET " + assigned);
+        String assigned = shape.updatedColumns().stream()
+                .map(column -> TableName.quote(column) + " = excluded." + TableName.quote(column))
+                .collect(Collectors.joining(", "));
+        return insert(shape, "INSERT") + parameters(shape) + " ON CONFLICT (" + TableName.quote(shape.key()) + ") DO "
+                + (assigned.isEmpty() ? "NOTHING" : "UPDATE SET " + assigned);
     }
 
     @Override

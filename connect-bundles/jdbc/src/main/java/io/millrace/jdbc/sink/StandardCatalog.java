@@ -17,7 +17,9 @@ import java.util.function.UnaryOperator;
 final class StandardCatalog {
 
     /** Object types that are not user tables or views. */
-    private static final Set<String> NON_TABLE_TYPES = Set.of("INDEX", "SEQUENCE", "TYPE", "SYSTEM TABLE", "SYSTEM VIEW", "SYSTEM INDEX");
+    private static final Set<String> NON_TABLE_TYPES =
+            Set.of("INDEX", "SEQUENCE", "TYPE", "SYSTEM TABLE", "SYSTEM VIEW", "SYSTEM INDEX");
+
     private static final Set<String> INTEGER_TYPES = Set.of("smallint", "integer", "bigint");
 
     private final Connection connection;
@@ -34,8 +36,10 @@ final class StandardCatalog {
 
     /** @return the table, or null if it does not exist; falls back to the upper-case and lower-case name */
     Table find(TableName name) throws SQLException {
-        for (UnaryOperator<String> casing : List.<UnaryOperator<String>>of(text -> text, text -> text.toUpperCase(Locale.ROOT), text -> text.toLowerCase(Locale.ROOT))) {
-            TableLocation location = locate(name.schema() == null ? null : casing.apply(name.schema()), casing.apply(name.table()));
+        for (UnaryOperator<String> casing : List.<UnaryOperator<String>>of(
+                text -> text, text -> text.toUpperCase(Locale.ROOT), text -> text.toLowerCase(Locale.ROOT))) {
+            TableLocation location =
+                    locate(name.schema() == null ? null : casing.apply(name.schema()), casing.apply(name.table()));
             if (location != null) {
                 return read(location, name.schema() != null);
             }
@@ -47,7 +51,8 @@ final class StandardCatalog {
         boolean catalogs = dialect.schemasAreCatalogs();
         String catalog = catalogs && schema != null ? schema : connection.getCatalog();
         String schemaName = catalogs ? null : schema != null ? schema : connection.getSchema();
-        try (ResultSet row = metadata.getTables(catalog, schemaName == null ? null : escaped(schemaName), escaped(table), null)) {
+        try (ResultSet row =
+                metadata.getTables(catalog, schemaName == null ? null : escaped(schemaName), escaped(table), null)) {
             while (row.next()) {
                 String type = String.valueOf(row.getString("TABLE_TYPE"));
                 if (row.getString("TABLE_NAME").equalsIgnoreCase(table) && !NON_TABLE_TYPES.contains(type)) {
@@ -61,17 +66,27 @@ final class StandardCatalog {
     /** JDBC metadata calls treat names as LIKE patterns. */
     private String escaped(String name) throws SQLException {
         String escape = metadata.getSearchStringEscape();
-        return escape == null || escape.isEmpty() ? name : name.replace(escape, escape + escape).replace("_", escape + "_").replace("%", escape + "%");
+        return escape == null || escape.isEmpty()
+                ? name
+                : name.replace(escape, escape + escape)
+                        .replace("_", escape + "_")
+                        .replace("%", escape + "%");
     }
 
     private Table read(TableLocation location, boolean qualified) throws SQLException {
         String schema = dialect.schemasAreCatalogs() ? location.catalog() : location.schema();
-        TableRules rules = TableRules.empty(location.view() || dialect.mayHaveTriggers(connection, schema, location.table()), !location.view());
+        TableRules rules = TableRules.empty(
+                location.view() || dialect.mayHaveTriggers(connection, schema, location.table()), !location.view());
         Map<String, String> columns = new LinkedHashMap<>();
-        try (ResultSet row = metadata.getColumns(location.catalog(), location.schema() == null ? null : escaped(location.schema()), escaped(location.table()), "%")) {
+        try (ResultSet row = metadata.getColumns(
+                location.catalog(),
+                location.schema() == null ? null : escaped(location.schema()),
+                escaped(location.table()),
+                "%")) {
             while (row.next()) {
                 String name = row.getString("COLUMN_NAME");
-                String type = dialect.typeOf(row.getInt("DATA_TYPE"), row.getString("TYPE_NAME"), row.getInt("COLUMN_SIZE"));
+                String type =
+                        dialect.typeOf(row.getInt("DATA_TYPE"), row.getString("TYPE_NAME"), row.getInt("COLUMN_SIZE"));
                 boolean required = row.getInt("NULLABLE") == DatabaseMetaData.columnNoNulls;
                 String defaultValue = row.getString("COLUMN_DEF");
                 boolean autoIncrement = "YES".equals(row.getString("IS_AUTOINCREMENT"));
@@ -98,11 +113,13 @@ final class StandardCatalog {
         }
         Map<String, Set<String>> indexes = new HashMap<>();
         if (!location.view()) {
-            try (ResultSet row = metadata.getIndexInfo(location.catalog(), location.schema(), location.table(), true, true)) {
+            try (ResultSet row =
+                    metadata.getIndexInfo(location.catalog(), location.schema(), location.table(), true, true)) {
                 while (row.next()) {
                     if (row.getString("INDEX_NAME") != null) {
                         // An expression has no name.
-                        indexes.computeIfAbsent(row.getString("INDEX_NAME"), _ -> new HashSet<>()).add(String.valueOf(row.getString("COLUMN_NAME")));
+                        indexes.computeIfAbsent(row.getString("INDEX_NAME"), _ -> new HashSet<>())
+                                .add(String.valueOf(row.getString("COLUMN_NAME")));
                     }
                 }
             }

@@ -19,7 +19,8 @@ import org.apache.kafka.connect.data.Schema;
 /** Any database, in standard SQL. An upsert is an update followed by an insert of the unmatched rows. */
 class StandardDialect implements Dialect {
 
-    private static final Pattern ALREADY_EXISTS = Pattern.compile("already exists|duplicate column|already an object named|name is already used", Pattern.CASE_INSENSITIVE);
+    private static final Pattern ALREADY_EXISTS = Pattern.compile(
+            "already exists|duplicate column|already an object named|name is already used", Pattern.CASE_INSENSITIVE);
     private static final Pattern PLAIN = Pattern.compile("[a-z][a-z0-9_]*");
 
     private final StandardTypes types;
@@ -78,7 +79,9 @@ class StandardDialect implements Dialect {
     /** Upper-cases plain names if the database does so for unquoted ones, so that users need not quote them. */
     @Override
     public final String nameFor(String identifier) {
-        return upperCaseIdentifiers && PLAIN.matcher(identifier).matches() ? identifier.toUpperCase(Locale.ROOT) : identifier;
+        return upperCaseIdentifiers && PLAIN.matcher(identifier).matches()
+                ? identifier.toUpperCase(Locale.ROOT)
+                : identifier;
     }
 
     @Override
@@ -89,31 +92,45 @@ class StandardDialect implements Dialect {
     @Override
     public String createTable(TableName name, Map<String, String> columns, List<String> key) {
         String declarations = columns.entrySet().stream()
-                .map(column -> TableName.quote(column.getKey()) + " " + column.getValue() + (key.contains(column.getKey()) ? " NOT NULL" : "")).collect(Collectors.joining(", "));
-        return "CREATE TABLE " + (name.schema() == null ? "" : TableName.quote(nameFor(name.schema())) + ".") + TableName.quote(nameFor(name.table())) + " (" + declarations
+                .map(column -> TableName.quote(column.getKey()) + " " + column.getValue()
+                        + (key.contains(column.getKey()) ? " NOT NULL" : ""))
+                .collect(Collectors.joining(", "));
+        return "CREATE TABLE " + (name.schema() == null ? "" : TableName.quote(nameFor(name.schema())) + ".")
+                + TableName.quote(nameFor(name.table())) + " (" + declarations
                 + (key.isEmpty() ? "" : ", PRIMARY KEY (" + TableName.quote(key) + ")") + ")";
     }
 
     @Override
     public List<String> addColumns(Table table, Map<String, String> columns) {
-        return columns.entrySet().stream().map(column -> "ALTER TABLE " + table.name() + " ADD " + TableName.quote(column.getKey()) + " " + column.getValue()).toList();
+        return columns.entrySet().stream()
+                .map(column -> "ALTER TABLE " + table.name() + " ADD " + TableName.quote(column.getKey()) + " "
+                        + column.getValue())
+                .toList();
     }
 
     @Override
     public final RowWriter writer(Shape shape) {
-        List<ColumnValue> values = shape.types().stream().map(type -> new ColumnValue(type, bindsTimesAsStrings(), zone)).toList();
+        List<ColumnValue> values = shape.types().stream()
+                .map(type -> new ColumnValue(type, bindsTimesAsStrings(), zone))
+                .toList();
         if (shape.writesNothing()) {
             return new BatchRowWriter(shape, values, null, null);
         }
         if (shape.deletes()) {
-            return new BatchRowWriter(shape, values, command(shape, "DELETE FROM " + shape.table().name() + where(shape), shape.key()), null);
+            return new BatchRowWriter(
+                    shape,
+                    values,
+                    command(shape, "DELETE FROM " + shape.table().name() + where(shape), shape.key()),
+                    null);
         }
         if (shape.mode() == InsertMode.INSERT) {
             return new BatchRowWriter(shape, values, insert(shape), null);
         }
         if (shape.mode() == InsertMode.UPSERT) {
             String upsert = shape.updatesFirst() ? null : upsert(shape);
-            return upsert == null ? new BatchRowWriter(shape, values, update(shape), insert(shape)) : new BatchRowWriter(shape, values, command(shape, upsert, shape.columns()), null);
+            return upsert == null
+                    ? new BatchRowWriter(shape, values, update(shape), insert(shape))
+                    : new BatchRowWriter(shape, values, command(shape, upsert, shape.columns()), null);
         }
         return new BatchRowWriter(shape, values, update(shape), null);
     }
@@ -143,12 +160,20 @@ class StandardDialect implements Dialect {
     private Command update(Shape shape) {
         // With only key columns, a no-op update still reveals whether the row exists.
         List<String> changed = shape.updatedColumns().isEmpty() ? shape.key().subList(0, 1) : shape.updatedColumns();
-        String assigned = changed.stream().map(column -> TableName.quote(column) + " = " + parameter(shape.table().columns().get(column))).collect(Collectors.joining(", "));
-        return command(shape, "UPDATE " + shape.table().name() + " SET " + assigned + where(shape), Stream.concat(changed.stream(), shape.key().stream()).toList());
+        String assigned = changed.stream()
+                .map(column -> TableName.quote(column) + " = "
+                        + parameter(shape.table().columns().get(column)))
+                .collect(Collectors.joining(", "));
+        return command(
+                shape,
+                "UPDATE " + shape.table().name() + " SET " + assigned + where(shape),
+                Stream.concat(changed.stream(), shape.key().stream()).toList());
     }
 
     private static String where(Shape shape) {
-        return shape.key().stream().map(column -> TableName.quote(column) + " = ?").collect(Collectors.joining(" AND ", " WHERE ", ""));
+        return shape.key().stream()
+                .map(column -> TableName.quote(column) + " = ?")
+                .collect(Collectors.joining(" AND ", " WHERE ", ""));
     }
 
     /** Adapts a statement with ANSI-quoted names to the driver. */
@@ -157,7 +182,9 @@ class StandardDialect implements Dialect {
     }
 
     private Command command(Shape shape, String sql, List<String> columns) {
-        return new Command(forDriver(sql), columns.stream().mapToInt(shape.columns()::indexOf).toArray());
+        return new Command(
+                forDriver(sql),
+                columns.stream().mapToInt(shape.columns()::indexOf).toArray());
     }
 
     @Override

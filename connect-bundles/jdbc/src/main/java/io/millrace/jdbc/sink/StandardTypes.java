@@ -18,7 +18,12 @@ import org.apache.kafka.connect.data.Schema;
  * @param maxPrecision    the maximum precision of a decimal
  * @param maxScale        the maximum scale of a decimal
  */
-record StandardTypes(Map<String, String> declarations, Map<String, String> keyDeclarations, int keyLength, int maxPrecision, int maxScale) {
+record StandardTypes(
+        Map<String, String> declarations,
+        Map<String, String> keyDeclarations,
+        int keyLength,
+        int maxPrecision,
+        int maxScale) {
 
     private static final int MAX_KEY_COLUMN_LENGTH = 255;
     private static final int MAX_TEXT_LENGTH = 4_000;
@@ -51,10 +56,18 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> keyDe
         }
         int digits = Math.max(1, Math.min(DEFAULT_PRECISION, sizes.getOrDefault(Types.DECIMAL, DEFAULT_PRECISION)));
         Map<String, String> declarations = new HashMap<>();
-        CANDIDATES.forEach((type, candidates) -> candidates.stream().filter(names::containsKey).findFirst().ifPresent(found -> declarations.put(type, names.get(found)
-                + (found == Types.VARCHAR ? "(" + Math.min(MAX_TEXT_LENGTH, Math.max(1, sizes.get(found))) + ")" : ""))));
+        CANDIDATES.forEach((type, candidates) -> candidates.stream()
+                .filter(names::containsKey)
+                .findFirst()
+                .ifPresent(found -> declarations.put(
+                        type,
+                        names.get(found)
+                                + (found == Types.VARCHAR
+                                        ? "(" + Math.min(MAX_TEXT_LENGTH, Math.max(1, sizes.get(found))) + ")"
+                                        : ""))));
         String text = names.getOrDefault(Types.VARCHAR, "VARCHAR");
-        return new StandardTypes(declarations, Map.of("text", text + "(%d)"), 3 * MAX_KEY_COLUMN_LENGTH, digits, digits / 2);
+        return new StandardTypes(
+                declarations, Map.of("text", text + "(%d)"), 3 * MAX_KEY_COLUMN_LENGTH, digits, digits / 2);
     }
 
     /** @return the type to declare the column with; a text type if the database has no equivalent */
@@ -64,7 +77,8 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> keyDe
             return declared + decimal(schema);
         }
         if (keys > 0) {
-            String inKey = keyDeclarations.getOrDefault(type, declarations.containsKey(type) ? declared : keyDeclarations.getOrDefault("text", declared));
+            String inKey = keyDeclarations.getOrDefault(
+                    type, declarations.containsKey(type) ? declared : keyDeclarations.getOrDefault("text", declared));
             return inKey.replace("%d", Integer.toString(Math.min(MAX_KEY_COLUMN_LENGTH, keyLength / keys)));
         }
         return declared;
@@ -73,7 +87,9 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> keyDe
     private String decimal(Schema schema) {
         Map<String, String> parameters = schema == null || schema.parameters() == null ? Map.of() : schema.parameters();
         int scale = Math.min(maxScale, Integer.parseInt(parameters.getOrDefault("scale", Integer.toString(maxScale))));
-        int digits = Math.min(maxPrecision, Integer.parseInt(parameters.getOrDefault("connect.decimal.precision", Integer.toString(maxPrecision))));
+        int digits = Math.min(
+                maxPrecision,
+                Integer.parseInt(parameters.getOrDefault("connect.decimal.precision", Integer.toString(maxPrecision))));
         return "(" + Math.max(digits, scale) + ", " + scale + ")";
     }
 

@@ -13,7 +13,12 @@ import java.util.Map;
  * @param caseless the columns by lower-case name if the database is case-insensitive; otherwise empty
  * @param limits   the limits of the columns that can be widened
  */
-record Table(String name, Map<String, String> columns, Map<String, String> caseless, Map<String, ColumnLimit> limits, TableRules rules) {
+record Table(
+        String name,
+        Map<String, String> columns,
+        Map<String, String> caseless,
+        Map<String, ColumnLimit> limits,
+        TableRules rules) {
 
     /** Creates a table whose column {@code ID} matches a field {@code id}. */
     static Table caseless(String name, Map<String, String> columns, TableRules rules) {
@@ -27,6 +32,8 @@ record Table(String name, Map<String, String> columns, Map<String, String> casel
      * @return the column, or null if there is none
      */
     String column(String storedName) {
-        return columns.containsKey(storedName) ? storedName : caseless.isEmpty() ? null : caseless.get(storedName.toLowerCase(Locale.ROOT));
+        return columns.containsKey(storedName)
+                ? storedName
+                : caseless.isEmpty() ? null : caseless.get(storedName.toLowerCase(Locale.ROOT));
     }
 }

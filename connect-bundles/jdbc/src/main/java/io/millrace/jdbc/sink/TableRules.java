@@ -20,8 +20,17 @@ import java.util.Set;
  * @param indexesKnown    whether the indexes that {@code ON CONFLICT} may name are known
  * @param hasRewriteRules whether PostgreSQL has rules for the table's inserts or updates
  */
-record TableRules(Set<String> defaulted, Set<String> sequenced, Set<String> alwaysIdentity, Set<String> computed, Set<String> required, Set<String> exact,
-        List<Set<String>> unique, boolean mayHaveTriggers, boolean indexesKnown, boolean hasRewriteRules) {
+record TableRules(
+        Set<String> defaulted,
+        Set<String> sequenced,
+        Set<String> alwaysIdentity,
+        Set<String> computed,
+        Set<String> required,
+        Set<String> exact,
+        List<Set<String>> unique,
+        boolean mayHaveTriggers,
+        boolean indexesKnown,
+        boolean hasRewriteRules) {
 
     /** Creates an instance with empty column sets, to be filled by the caller. */
     static TableRules empty(boolean mayHaveTriggers, boolean indexesKnown) {
@@ -29,7 +38,17 @@ record TableRules(Set<String> defaulted, Set<String> sequenced, Set<String> alwa
     }
 
     static TableRules empty(boolean mayHaveTriggers, boolean indexesKnown, boolean hasRewriteRules) {
-        return new TableRules(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new ArrayList<>(), mayHaveTriggers, indexesKnown, hasRewriteRules);
+        return new TableRules(
+                new HashSet<>(),
+                new HashSet<>(),
+                new HashSet<>(),
+                new HashSet<>(),
+                new HashSet<>(),
+                new HashSet<>(),
+                new ArrayList<>(),
+                mayHaveTriggers,
+                indexesKnown,
+                hasRewriteRules);
     }
 
     static void add(Set<String> names, String name, boolean condition) {
@@ -45,11 +64,15 @@ record TableRules(Set<String> defaulted, Set<String> sequenced, Set<String> alwa
 
     /** Whether the key is the only unique constraint on which rows can conflict. */
     boolean isOnlyUnique(List<String> key) {
-        return unique.stream().allMatch(columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
+        return unique.stream()
+                .allMatch(columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
     }
 
     /** Whether {@code ON CONFLICT} may name the key. */
     boolean isUnique(List<String> key) {
-        return !indexesKnown || unique.stream().anyMatch(columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
+        return !indexesKnown
+                || unique.stream()
+                        .anyMatch(
+                                columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
     }
 }

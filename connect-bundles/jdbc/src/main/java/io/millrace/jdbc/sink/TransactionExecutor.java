@@ -26,7 +26,8 @@ final class TransactionExecutor {
     }
 
     TransactionExecutor(String name) {
-        executor = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(name).factory());
+        executor = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name(name).factory());
     }
 
     /** Starts the transaction. {@link #await} returns its exception. */

@@ -38,15 +38,19 @@ final class Truncations {
         }
         int partitions = partitionCounts.applyAsInt(record.originalTopic());
         if (partitions > 1) {
-            throw new DataException("it is a TRUNCATE, which is not ordered relative to the records in the other " + (partitions - 1) + " partition(s) of its topic and could delete newer rows;"
+            throw new DataException("it is a TRUNCATE, which is not ordered relative to the records in the other "
+                    + (partitions - 1) + " partition(s) of its topic and could delete newer rows;"
                     + " use a topic with one partition, or set " + SinkConfig.TRUNCATE + "=false");
         }
         return new Row(record, Map.of(), null, Row.Origin.TRUNCATE);
     }
 
     List<String> warnings() {
-        return ignored.stream().map(topic -> "a TRUNCATE in topic " + topic + " was ignored, so its table keeps rows that the source no longer has; set " + SinkConfig.TRUNCATE
-                + "=true to apply it").toList();
+        return ignored.stream()
+                .map(topic -> "a TRUNCATE in topic " + topic
+                        + " was ignored, so its table keeps rows that the source no longer has; set "
+                        + SinkConfig.TRUNCATE + "=true to apply it")
+                .toList();
     }
 
     /** Uses DELETE, not TRUNCATE: it is transactional in every database and needs no extra privilege. */

@@ -13,6 +13,7 @@ final class CommitDelay {
     private final long delayNanos;
     /** For each poll, the time by which the transactions open at that poll have ended. */
     private final Map<String, Long> deadlines = new TreeMap<>();
+
     private long polls;
 
     CommitDelay(long delayMs) {

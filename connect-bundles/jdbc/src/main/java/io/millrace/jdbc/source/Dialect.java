@@ -1,8 +1,8 @@
 package io.millrace.jdbc.source;
 
 import io.millrace.jdbc.form.ColumnMapping;
-import io.millrace.jdbc.form.StandardMappings;
 import io.millrace.jdbc.form.LocalTimestamps;
+import io.millrace.jdbc.form.StandardMappings;
 import io.millrace.jdbc.source.Condition.Parameter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -72,7 +72,9 @@ class Dialect {
     }
 
     final String quoted(TableId table) {
-        return (table.catalog() == null ? "" : quoted(table.catalog()) + ".") + (table.schema() == null ? "" : quoted(table.schema()) + ".") + quoted(table.table());
+        return (table.catalog() == null ? "" : quoted(table.catalog()) + ".")
+                + (table.schema() == null ? "" : quoted(table.schema()) + ".")
+                + quoted(table.table());
     }
 
     /** Lists the readable tables of the configured types, schemas and catalogs. */
@@ -84,12 +86,16 @@ class Dialect {
         if (types.contains("TABLE")) {
             types.add("BASE TABLE");
         }
-        String catalog = config.getString("catalog.pattern") == null ? connection.getCatalog() : config.getString("catalog.pattern");
-        try (ResultSet row = metadata.getTables(catalog, config.getString("schema.pattern"), "%", types.toArray(String[]::new))) {
+        String catalog = config.getString("catalog.pattern") == null
+                ? connection.getCatalog()
+                : config.getString("catalog.pattern");
+        try (ResultSet row =
+                metadata.getTables(catalog, config.getString("schema.pattern"), "%", types.toArray(String[]::new))) {
             while (row.next()) {
                 String schema = row.getString("TABLE_SCHEM");
                 if (!"INFORMATION_SCHEMA".equalsIgnoreCase(schema)) {
-                    tables.add(new TableId(schema == null ? row.getString("TABLE_CAT") : null, schema, row.getString("TABLE_NAME")));
+                    tables.add(new TableId(
+                            schema == null ? row.getString("TABLE_CAT") : null, schema, row.getString("TABLE_NAME")));
                 }
             }
         }
@@ -109,7 +115,8 @@ class Dialect {
     /** Returns the leading column or expression of each index. */
     final List<String> leadingIndexColumns(Connection connection, TableId table) throws SQLException {
         List<String> columns = new ArrayList<>();
-        try (ResultSet row = connection.getMetaData().getIndexInfo(table.catalog(), table.schema(), table.table(), false, true)) {
+        try (ResultSet row =
+                connection.getMetaData().getIndexInfo(table.catalog(), table.schema(), table.table(), false, true)) {
             while (row.next()) {
                 if (row.getInt("ORDINAL_POSITION") == 1 && row.getString("COLUMN_NAME") != null) {
                     columns.add(row.getString("COLUMN_NAME"));
@@ -120,7 +127,8 @@ class Dialect {
     }
 
     /** @param count the number of result columns that belong to the table */
-    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
+    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table)
+            throws SQLException {
         return StandardMappings.of(result, count);
     }
 
@@ -130,9 +138,12 @@ class Dialect {
         if (table == null || !sortsEnumsByIndex) {
             return plain;
         }
-        try (ResultSet row = connection.getMetaData().getColumns(table.catalog(), table.schema(), table.table().replace("\\", "\\\\"), "%")) {
+        try (ResultSet row = connection
+                .getMetaData()
+                .getColumns(table.catalog(), table.schema(), table.table().replace("\\", "\\\\"), "%")) {
             while (row.next()) {
-                if (row.getString("TABLE_NAME").equals(table.table()) && row.getString("COLUMN_NAME").equals(column)
+                if (row.getString("TABLE_NAME").equals(table.table())
+                        && row.getString("COLUMN_NAME").equals(column)
                         && Set.of("ENUM", "SET").contains(row.getString("TYPE_NAME"))) {
                     return "CONCAT(" + plain + ")";
                 }
@@ -151,7 +162,8 @@ class Dialect {
         return switch (key.jdbcType()) {
             case Types.TIMESTAMP -> Objects.toString(LocalTimestamps.read(row, column), null);
             case Types.TIMESTAMP_WITH_TIMEZONE -> Objects.toString(row.getObject(column, OffsetDateTime.class), null);
-            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB, Types.BIT -> key.isBinary() ? BinaryPosition.of(row.getBytes(column)) : row.getString(column);
+            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB, Types.BIT ->
+                key.isBinary() ? BinaryPosition.of(row.getBytes(column)) : row.getString(column);
             case Types.REAL -> {
                 // Parsing the float's printed digits as a double would not give the column's value.
                 float number = row.getFloat(column);
@@ -168,17 +180,24 @@ class Dialect {
     void bind(PreparedStatement statement, int index, Parameter parameter) throws SQLException {
         if (parameter.key().isBinary()) {
             byte[] bytes = BinaryPosition.bytes(parameter.value());
-            statement.setObject(index, parameter.key().jdbcType() == Types.BIT ? new BigDecimal(new BigInteger(1, bytes)) : bytes);
+            statement.setObject(
+                    index, parameter.key().jdbcType() == Types.BIT ? new BigDecimal(new BigInteger(1, bytes)) : bytes);
             return;
         }
         switch (parameter.key().jdbcType()) {
             case Types.TIMESTAMP -> LocalTimestamps.bind(statement, index, LocalDateTime.parse(parameter.value()));
             case Types.TIMESTAMP_WITH_TIMEZONE -> {
                 // Earlier releases stored such a position in the JVM's time zone, without an offset.
-                TemporalAccessor time = DateTimeFormatter.ISO_DATE_TIME.parseBest(parameter.value(), OffsetDateTime::from, LocalDateTime::from);
-                statement.setObject(index, time instanceof LocalDateTime local ? local.atZone(ZoneId.systemDefault()).toOffsetDateTime() : time);
+                TemporalAccessor time = DateTimeFormatter.ISO_DATE_TIME.parseBest(
+                        parameter.value(), OffsetDateTime::from, LocalDateTime::from);
+                statement.setObject(
+                        index,
+                        time instanceof LocalDateTime local
+                                ? local.atZone(ZoneId.systemDefault()).toOffsetDateTime()
+                                : time);
             }
-            case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.NUMERIC, Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(parameter.value()));
+            case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.NUMERIC, Types.DECIMAL ->
+                statement.setBigDecimal(index, new BigDecimal(parameter.value()));
             default -> statement.setString(index, parameter.value());
         }
     }
@@ -205,7 +224,9 @@ class Dialect {
     /** Matches past timestamps. A future one would hide all earlier rows, and more rows may get the current one. */
     Condition inThePast(SortKey time) {
         Instant latest = Instant.now().minusMillis(delayMs(time));
-        return new Condition(time.expression() + " <= " + parameter(time), List.of(new Parameter(time, formatInstant(latest, time))));
+        return new Condition(
+                time.expression() + " <= " + parameter(time),
+                List.of(new Parameter(time, formatInstant(latest, time))));
     }
 
     final long delayMs(SortKey time) {
@@ -214,7 +235,9 @@ class Dialect {
 
     /** Formats an instant as offsets store it. */
     String formatInstant(Instant time, SortKey key) {
-        return key.jdbcType() == Types.TIMESTAMP_WITH_TIMEZONE ? time.toString() : time.atZone(config.zone()).toLocalDateTime().toString();
+        return key.jdbcType() == Types.TIMESTAMP_WITH_TIMEZONE
+                ? time.toString()
+                : time.atZone(config.zone()).toLocalDateTime().toString();
     }
 
     /** Returns a {@code LIMIT} clause, or an empty string if the database may not support one. */

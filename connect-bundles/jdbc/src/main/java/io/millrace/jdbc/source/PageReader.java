@@ -18,6 +18,7 @@ final class PageReader implements AutoCloseable {
     private static final long MAX_PAGE_BYTES = 8 << 20;
     /** The maximum JDBC fetch size. Large rows reduce it. */
     private static final int MAX_FETCH_SIZE = 200;
+
     private static final int INITIAL_FETCH_SIZE = 10;
 
     private final SourceConfig config;
@@ -37,7 +38,10 @@ final class PageReader implements AutoCloseable {
         this.plan = plan;
         this.converters = new RowConverterCache(origin, plan);
         this.connections = connections;
-        this.select = "SELECT r.*" + plan.keys().stream().map(key -> ", " + dialect.selectExpression(key)).collect(Collectors.joining()) + plan.from();
+        this.select = "SELECT r.*"
+                + plan.keys().stream()
+                        .map(key -> ", " + dialect.selectExpression(key))
+                        .collect(Collectors.joining()) + plan.from();
     }
 
     /**
@@ -49,14 +53,16 @@ final class PageReader implements AutoCloseable {
             return nextStreamed(dialect);
         }
         Condition condition = after == null ? bound : bound.and(dialect.after(plan.keys(), after));
-        for (int multiplier = 1;; multiplier *= 2) {
+        for (int multiplier = 1; ; multiplier *= 2) {
             Page page = query(connection, dialect, condition, multiplier);
             if (!page.more() || plan.unique()) {
                 return page;
             }
             // More rows may have the same key as the last one.
             List<String> last = page.rows().getLast().position();
-            List<Row> complete = page.rows().stream().filter(row -> !row.position().equals(last)).toList();
+            List<Row> complete = page.rows().stream()
+                    .filter(row -> !row.position().equals(last))
+                    .toList();
             if (!complete.isEmpty()) {
                 return new Page(complete, true);
             }
@@ -64,9 +70,11 @@ final class PageReader implements AutoCloseable {
     }
 
     /** @param multiplier the factor by which the page may exceed the usual size */
-    private Page query(Connection connection, Dialect dialect, Condition condition, int multiplier) throws SQLException {
+    private Page query(Connection connection, Dialect dialect, Condition condition, int multiplier)
+            throws SQLException {
         int count = Math.multiplyExact(config.getInt("batch.max.rows"), multiplier);
-        String order = plan.keys().stream().map(SortKey::expression).collect(Collectors.joining(", ", " ORDER BY ", ""));
+        String order =
+                plan.keys().stream().map(SortKey::expression).collect(Collectors.joining(", ", " ORDER BY ", ""));
         String limit = dialect.limit(count);
         try (PreparedStatement query = connection.prepareStatement(select + condition.where() + order + limit)) {
             for (int i = 0; i < condition.parameters().size(); i++) {
@@ -97,7 +105,8 @@ final class PageReader implements AutoCloseable {
         return page;
     }
 
-    private Page readPage(Connection connection, Dialect dialect, ResultSet result, int multiplier) throws SQLException {
+    private Page readPage(Connection connection, Dialect dialect, ResultSet result, int multiplier)
+            throws SQLException {
         RowConverter converter = converters.converterFor(connection, dialect, result.getMetaData());
         int columns = result.getMetaData().getColumnCount() - plan.keys().size();
         List<Row> rows = new ArrayList<>();

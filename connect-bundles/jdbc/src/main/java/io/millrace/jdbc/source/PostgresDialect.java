@@ -26,22 +26,25 @@ final class PostgresDialect extends Dialect {
     private static final long VISIBILITY_MARGIN_MS = 500;
 
     private static final String TABLES = """
-            SELECT nspname, relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE CASE WHEN relkind IN ('r', 'p') THEN 'TABLE' WHEN relkind = 'v' THEN 'VIEW' WHEN relkind = 'm' THEN 'MATERIALIZED VIEW'
-                WHEN relkind = 'f' THEN 'FOREIGN TABLE' END = ANY(?)
-              AND NOT relispartition AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema' AND nspname LIKE ?
-              AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(pg_class.oid, 'SELECT')""";
+        SELECT nspname, relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE CASE WHEN relkind IN ('r', 'p') THEN 'TABLE' WHEN relkind = 'v' THEN 'VIEW' WHEN relkind = 'm' THEN 'MATERIALIZED VIEW'
+            WHEN relkind = 'f' THEN 'FOREIGN TABLE' END = ANY(?)
+          AND NOT relispartition AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema' AND nspname LIKE ?
+          AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(pg_class.oid, 'SELECT')\
+        """;
 
     /** Finds array columns declared with several dimensions, which only the catalog reveals. */
     private static final String DIMENSIONS = """
-            SELECT attname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = to_regclass(?) AND attnum > 0 AND greatest(attndims, typndims) > 1""";
+        SELECT attname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = to_regclass(?) AND attnum > 0 AND greatest(attndims, typndims) > 1\
+        """;
 
     /** Finds a column's sequences ({@code serial}, identity or any other default) that cache values per session. */
     private static final String CACHED_SEQUENCES = """
-            SELECT seqrelid::regclass::text, seqcache FROM pg_attribute LEFT JOIN pg_attrdef a ON adrelid = attrelid AND adnum = attnum
-            JOIN pg_depend d ON refclassid = 'pg_class'::regclass AND (classid = 'pg_attrdef'::regclass AND objid = a.oid
-              OR classid = 'pg_class'::regclass AND refobjid = attrelid AND refobjsubid = attnum AND deptype = 'i')
-            JOIN pg_sequence ON seqrelid IN (refobjid, objid) WHERE attrelid = to_regclass(?) AND attname = ? AND seqcache > 1""";
+        SELECT seqrelid::regclass::text, seqcache FROM pg_attribute LEFT JOIN pg_attrdef a ON adrelid = attrelid AND adnum = attnum
+        JOIN pg_depend d ON refclassid = 'pg_class'::regclass AND (classid = 'pg_attrdef'::regclass AND objid = a.oid
+          OR classid = 'pg_class'::regclass AND refobjid = attrelid AND refobjsubid = attnum AND deptype = 'i')
+        JOIN pg_sequence ON seqrelid IN (refobjid, objid) WHERE attrelid = to_regclass(?) AND attname = ? AND seqcache > 1\
+        """;
 
     /**
      * Finds transactions with a write lock on anything that this transaction has read: the tables, their partitions,
@@ -49,15 +52,16 @@ final class PostgresDialect extends Dialect {
      * locks its table before it takes a sequence value, and {@code nextval} locks its sequence.
      */
     private static final String TABLE_WRITERS = """
-            WITH RECURSIVE held AS MATERIALIZED (
-                SELECT relation, mode, virtualtransaction, pid FROM pg_locks WHERE locktype = 'relation' AND granted AND relation >= 16384
-                  AND database = (SELECT oid FROM pg_database WHERE datname = current_database())),
-            known(relation) AS (SELECT relation FROM held WHERE pid = pg_backend_pid()
-                UNION SELECT inhparent FROM pg_inherits JOIN known ON inhrelid = relation)
-            SELECT DISTINCT virtualtransaction, pid FROM held JOIN pg_class c ON c.oid = relation
-            WHERE pid IS DISTINCT FROM pg_backend_pid() AND mode IN ('RowExclusiveLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')
-              AND (relation IN (SELECT relation FROM known) OR relkind = 'S' AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass
-                AND objid = c.oid AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i') AND refobjid NOT IN (SELECT relation FROM known)))""";
+        WITH RECURSIVE held AS MATERIALIZED (
+            SELECT relation, mode, virtualtransaction, pid FROM pg_locks WHERE locktype = 'relation' AND granted AND relation >= 16384
+              AND database = (SELECT oid FROM pg_database WHERE datname = current_database())),
+        known(relation) AS (SELECT relation FROM held WHERE pid = pg_backend_pid()
+            UNION SELECT inhparent FROM pg_inherits JOIN known ON inhrelid = relation)
+        SELECT DISTINCT virtualtransaction, pid FROM held JOIN pg_class c ON c.oid = relation
+        WHERE pid IS DISTINCT FROM pg_backend_pid() AND mode IN ('RowExclusiveLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')
+          AND (relation IN (SELECT relation FROM known) OR relkind = 'S' AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass
+            AND objid = c.oid AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i') AND refobjid NOT IN (SELECT relation FROM known)))\
+        """;
 
     /**
      * Finds every transaction that may write to this database: {@code now()} is a transaction's start time, and it may
@@ -65,12 +69,12 @@ final class PostgresDialect extends Dialect {
      * user. Backups are excluded because they run long and write nothing.
      */
     private static final String ALL_WRITERS = """
-            SELECT DISTINCT virtualtransaction, l.pid FROM pg_locks l LEFT JOIN pg_stat_activity a ON a.pid = l.pid
-              LEFT JOIN pg_prepared_xacts p ON l.pid IS NULL AND p.transaction = l.transactionid
-            WHERE locktype IN ('virtualxid', 'transactionid') AND mode = 'ExclusiveLock' AND granted AND l.pid IS DISTINCT FROM pg_backend_pid()
-              AND (p.database = current_database() OR a.datname = current_database() AND a.usesysid IS NOT NULL
-                AND a.backend_type IS DISTINCT FROM 'walsender' AND coalesce(a.application_name, '') NOT IN ('pg_dump', '"""
-            + PostgresSession.APPLICATION + "'))";
+        SELECT DISTINCT virtualtransaction, l.pid FROM pg_locks l LEFT JOIN pg_stat_activity a ON a.pid = l.pid
+          LEFT JOIN pg_prepared_xacts p ON l.pid IS NULL AND p.transaction = l.transactionid
+        WHERE locktype IN ('virtualxid', 'transactionid') AND mode = 'ExclusiveLock' AND granted AND l.pid IS DISTINCT FROM pg_backend_pid()
+          AND (p.database = current_database() OR a.datname = current_database() AND a.usesysid IS NOT NULL
+            AND a.backend_type IS DISTINCT FROM 'walsender' AND coalesce(a.application_name, '') NOT IN ('pg_dump', '\
+        """ + PostgresSession.APPLICATION + "'))";
 
     PostgresDialect(Connection connection, SourceConfig config) throws SQLException {
         super(connection, config);
@@ -79,9 +83,11 @@ final class PostgresDialect extends Dialect {
     @Override
     String problem(Connection connection) throws SQLException {
         if (config.mode() != SourceConfig.Mode.BULK) {
-            try (Statement query = connection.createStatement(); ResultSet row = query.executeQuery("SELECT pg_is_in_recovery()")) {
+            try (Statement query = connection.createStatement();
+                    ResultSet row = query.executeQuery("SELECT pg_is_in_recovery()")) {
                 if (row.next() && row.getBoolean(1)) {
-                    return "the server is a standby, which does not expose open write transactions, so rows could be missed; connect to the primary, or use mode=bulk";
+                    return "the server is a standby, which does not expose open write transactions, so rows could be"
+                            + " missed; connect to the primary, or use mode=bulk";
                 }
             }
         }
@@ -94,8 +100,12 @@ final class PostgresDialect extends Dialect {
             query.setString(1, quoted(table));
             query.setString(2, number.name());
             try (ResultSet row = query.executeQuery()) {
-                return !row.next() ? null : "each session caches " + row.getString(2) + " values of sequence " + row.getString(1) + ", so a new row may get a lower value than rows"
-                        + " already read; run ALTER SEQUENCE " + row.getString(1) + " CACHE 1, or read table " + table + " in a timestamp mode";
+                return !row.next()
+                        ? null
+                        : "each session caches " + row.getString(2) + " values of sequence " + row.getString(1)
+                                + ", so a new row may get a lower value than rows"
+                                + " already read; run ALTER SEQUENCE " + row.getString(1) + " CACHE 1, or read table "
+                                + table + " in a timestamp mode";
             }
         }
     }
@@ -104,7 +114,10 @@ final class PostgresDialect extends Dialect {
     List<TableId> tables(Connection connection) throws SQLException {
         List<TableId> tables = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement(TABLES)) {
-            query.setArray(1, connection.createArrayOf("text", config.getList("table.types").toArray()));
+            query.setArray(
+                    1,
+                    connection.createArrayOf(
+                            "text", config.getList("table.types").toArray()));
             query.setString(2, config.getString("schema.pattern") == null ? "%" : config.getString("schema.pattern"));
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
@@ -116,7 +129,8 @@ final class PostgresDialect extends Dialect {
     }
 
     @Override
-    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
+    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table)
+            throws SQLException {
         Set<String> textColumns = new HashSet<>();
         if (table != null) {
             try (PreparedStatement query = connection.prepareStatement(DIMENSIONS)) {
@@ -162,19 +176,29 @@ final class PostgresDialect extends Dialect {
         for (int i = 0; i < position.size(); i++) {
             parameters.add(new Parameter(keys.get(i), position.get(i)));
         }
-        return new Condition(parameters.stream().map(item -> item.key().expression()).collect(Collectors.joining(", ", "(", ")")) + " > "
-                + parameters.stream().map(item -> parameter(item.key())).collect(Collectors.joining(", ", "(", ")")), parameters);
+        return new Condition(
+                parameters.stream().map(item -> item.key().expression()).collect(Collectors.joining(", ", "(", ")"))
+                        + " > "
+                        + parameters.stream()
+                                .map(item -> parameter(item.key()))
+                                .collect(Collectors.joining(", ", "(", ")")),
+                parameters);
     }
 
     @Override
     Condition inThePast(SortKey time) {
         String latest = "now() - interval '" + (VISIBILITY_MARGIN_MS + delayMs(time)) + " ms'";
-        return Condition.of(time.expression() + " <= " + (time.type().equals("timestamptz") ? latest : "(" + latest + ") AT TIME ZONE '" + config.zone().getId() + "'"));
+        return Condition.of(time.expression() + " <= "
+                + (time.type().equals("timestamptz")
+                        ? latest
+                        : "(" + latest + ") AT TIME ZONE '" + config.zone().getId() + "'"));
     }
 
     @Override
     String formatInstant(Instant time, SortKey key) {
-        return time.atZone(key.type().equals("timestamptz") ? ZoneOffset.UTC : config.zone()).toLocalDateTime() + (key.type().equals("timestamptz") ? "Z" : "");
+        return time.atZone(key.type().equals("timestamptz") ? ZoneOffset.UTC : config.zone())
+                        .toLocalDateTime()
+                + (key.type().equals("timestamptz") ? "Z" : "");
     }
 
     @Override
@@ -189,10 +213,13 @@ final class PostgresDialect extends Dialect {
 
     private static Map<String, String> transactions(Connection connection, String sql) throws SQLException {
         Map<String, String> transactions = new HashMap<>();
-        try (Statement query = connection.createStatement(); ResultSet row = query.executeQuery(sql)) {
+        try (Statement query = connection.createStatement();
+                ResultSet row = query.executeQuery(sql)) {
             while (row.next()) {
                 // A prepared transaction no longer has a process.
-                transactions.put(row.getString(1), row.getString(2) == null ? "a prepared transaction" : "process " + row.getString(2));
+                transactions.put(
+                        row.getString(1),
+                        row.getString(2) == null ? "a prepared transaction" : "process " + row.getString(2));
             }
         }
         return transactions;

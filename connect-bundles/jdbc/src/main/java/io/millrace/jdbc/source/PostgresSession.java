@@ -27,7 +27,9 @@ public final class PostgresSession {
 
     public static void prepare(Connection connection) throws SQLException {
         try (Statement settings = connection.createStatement()) {
-            settings.execute("SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET IntervalStyle = 'postgres'; SET lc_monetary = 'C'; SET bytea_output = 'hex'");
+            settings.execute(
+                    "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET IntervalStyle = 'postgres'; SET lc_monetary ="
+                            + " 'C'; SET bytea_output = 'hex'");
             // Rows are read after the check for open writers and need a newer snapshot, whatever the role's default.
             settings.execute("SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY");
             // One locked table must not block the others.

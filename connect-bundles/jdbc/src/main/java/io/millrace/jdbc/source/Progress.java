@@ -21,7 +21,11 @@ import java.util.TreeSet;
  */
 final class Progress<K> {
 
-    enum Step { FIND_BOUND, FIND_WRITERS, READ }
+    enum Step {
+        FIND_BOUND,
+        FIND_WRITERS,
+        READ
+    }
 
     private Step step = Step.FIND_BOUND;
     private K after;

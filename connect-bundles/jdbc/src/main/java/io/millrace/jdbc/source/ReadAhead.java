@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 final class ReadAhead implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadAhead.class);
-    private static final Set<Integer> INTEGER_TYPES = Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
+    private static final Set<Integer> INTEGER_TYPES =
+            Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
     /** After this many full pages, many more are likely and extra connections pay off. */
     private static final int MIN_FULL_PAGES = 3;
     /** The number of digits that always fits in a {@code long}. */
@@ -38,6 +39,7 @@ final class ReadAhead implements AutoCloseable {
     private final Deque<Range> pending = new ArrayDeque<>();
     /** Connections that are not in use. */
     private final ConcurrentLinkedQueue<Worker> idle = new ConcurrentLinkedQueue<>();
+
     private final ConcurrentLinkedQueue<Connection> open = new ConcurrentLinkedQueue<>();
     private ExecutorService threads;
     /** The number of consecutive full pages read. */
@@ -71,23 +73,36 @@ final class ReadAhead implements AutoCloseable {
      */
     void startAfter(PageReader.Page page, List<String> bound) {
         int parallelism = config.getInt(SourceConfig.RANGES);
-        if (++fullPages < MIN_FULL_PAGES || page.rows().isEmpty() || parallelism == 0 || threads == null && !permit.tryAcquire()) {
+        if (++fullPages < MIN_FULL_PAGES
+                || page.rows().isEmpty()
+                || parallelism == 0
+                || threads == null && !permit.tryAcquire()) {
             return;
         }
         if (threads == null) {
-            threads = Executors.newFixedThreadPool(parallelism, Thread.ofPlatform().daemon().name("jdbc-ranges-" + origin, 0).factory());
+            threads = Executors.newFixedThreadPool(
+                    parallelism,
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("jdbc-ranges-" + origin, 0)
+                            .factory());
         }
         List<String> last = page.rows().getLast().position();
         if (!canSplit(last.getFirst(), bound.getFirst())) {
             submit(last, bound.getFirst());
             return;
         }
-        width = Math.max(page.rows().size(), number(last) - number(page.rows().getFirst().position()) + 1);
+        width = Math.max(
+                page.rows().size(), number(last) - number(page.rows().getFirst().position()) + 1);
         fill(number(last), bound);
     }
 
     private boolean canSplit(String from, String to) {
-        return plan.keys().size() == 1 && plan.unique() && INTEGER_TYPES.contains(plan.keys().getFirst().jdbcType()) && from.length() <= MAX_DIGITS && to.length() <= MAX_DIGITS;
+        return plan.keys().size() == 1
+                && plan.unique()
+                && INTEGER_TYPES.contains(plan.keys().getFirst().jdbcType())
+                && from.length() <= MAX_DIGITS
+                && to.length() <= MAX_DIGITS;
     }
 
     private static long number(List<String> position) {
@@ -116,7 +131,9 @@ final class ReadAhead implements AutoCloseable {
                 worker = openWorker(executor);
             }
             SortKey first = plan.keys().getFirst();
-            Condition upTo = new Condition(first.expression() + " <= " + worker.dialect().parameter(first), List.of(new Condition.Parameter(first, to)));
+            Condition upTo = new Condition(
+                    first.expression() + " <= " + worker.dialect().parameter(first),
+                    List.of(new Condition.Parameter(first, to)));
             PageReader.Page page = worker.pages().next(worker.connection(), worker.dialect(), after, upTo);
             worker.connection().commit();
             idle.add(worker);
@@ -157,7 +174,10 @@ final class ReadAhead implements AutoCloseable {
             width = Math.min(width * 2, Long.MAX_VALUE / 4);
         }
         if (ranges) {
-            fill(Long.parseLong(pending.isEmpty() ? range.to() : pending.getLast().to()), bound);
+            fill(
+                    Long.parseLong(
+                            pending.isEmpty() ? range.to() : pending.getLast().to()),
+                    bound);
         }
         return new PageReader.Page(page.rows(), !pending.isEmpty());
     }

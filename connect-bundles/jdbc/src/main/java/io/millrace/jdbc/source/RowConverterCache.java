@@ -24,12 +24,21 @@ final class RowConverterCache {
         int columns = result.getColumnCount() - plan.keys().size();
         StringBuilder current = new StringBuilder();
         for (int i = 1; i <= columns; i++) {
-            current.append(result.getColumnLabel(i)).append('\0').append(result.getColumnTypeName(i)).append('\0').append(result.getPrecision(i)).append('\0')
-                    .append(result.getScale(i)).append('\0');
+            current.append(result.getColumnLabel(i))
+                    .append('\0')
+                    .append(result.getColumnTypeName(i))
+                    .append('\0')
+                    .append(result.getPrecision(i))
+                    .append('\0')
+                    .append(result.getScale(i))
+                    .append('\0');
         }
         if (!current.toString().equals(signature)) {
             try {
-                converter = new RowConverter(origin.topic(), dialect.mappings(connection, result, columns, origin.table()), plan.primaryKey());
+                converter = new RowConverter(
+                        origin.topic(),
+                        dialect.mappings(connection, result, columns, origin.table()),
+                        plan.primaryKey());
             } catch (ConnectException e) {
                 throw new ConnectException(origin + " cannot be read: " + e.getMessage(), e);
             }

@@ -26,7 +26,8 @@ record SortKey(String name, String expression, String type, int jdbcType, long r
         int type = result.getColumnType(column);
         long resolution = switch (type) {
             case Types.DATE -> DAY_MS;
-            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> (long) Math.pow(10, Math.max(0, 3 - result.getScale(column)));
+            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE ->
+                (long) Math.pow(10, Math.max(0, 3 - result.getScale(column)));
             default -> 0;
         };
         return new SortKey(name, expression, result.getColumnTypeName(column), type, resolution);
@@ -51,7 +52,8 @@ record SortKey(String name, String expression, String type, int jdbcType, long r
 
     /** Also true for vendor-specific types, such as some timestamps with a time zone. */
     private boolean isOneOf(int... types) {
-        return IntStream.of(types).anyMatch(type -> type == jdbcType) || Arrays.stream(JDBCType.values()).noneMatch(type -> type.getVendorTypeNumber() == jdbcType);
+        return IntStream.of(types).anyMatch(type -> type == jdbcType)
+                || Arrays.stream(JDBCType.values()).noneMatch(type -> type.getVendorTypeNumber() == jdbcType);
     }
 
     /** Returns the expression for {@code CREATE INDEX}: without the alias, in parentheses unless it is a column. */

@@ -9,6 +9,9 @@ public final class SqlErrors {
 
     /** Omits the error position, which refers to generated SQL that the user has never seen. */
     public static String describe(SQLException e) {
-        return String.valueOf(e.getMessage()).replaceAll("\\R\\s*Position: \\d+", "").strip().replaceAll("\\s*\\R\\s*", "; ");
+        return String.valueOf(e.getMessage())
+                .replaceAll("\\R\\s*Position: \\d+", "")
+                .strip()
+                .replaceAll("\\s*\\R\\s*", "; ");
     }
 }

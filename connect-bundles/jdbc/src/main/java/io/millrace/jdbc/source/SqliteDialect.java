@@ -17,14 +17,16 @@ import java.util.Locale;
 /** SQLite, which types values rather than columns. Times are compared as {@code CURRENT_TIMESTAMP} strings. */
 final class SqliteDialect extends Dialect {
 
-    private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
     SqliteDialect(Connection connection, SourceConfig config) throws SQLException {
         super(connection, config);
     }
 
     @Override
-    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
+    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table)
+            throws SQLException {
         return SqliteMappings.of(result, count);
     }
 

@@ -15,14 +15,20 @@ final class TableFilter {
     TableFilter(SourceConfig config) {
         whitelist = config.getList(SourceConfig.WHITELIST);
         blacklist = config.getList(SourceConfig.BLACKLIST);
-        included = config.getList(SourceConfig.INCLUDE).stream().map(Pattern::compile).toList();
-        excluded = config.getList(SourceConfig.EXCLUDE).stream().map(Pattern::compile).toList();
+        included = config.getList(SourceConfig.INCLUDE).stream()
+                .map(Pattern::compile)
+                .toList();
+        excluded = config.getList(SourceConfig.EXCLUDE).stream()
+                .map(Pattern::compile)
+                .toList();
     }
 
     boolean includes(TableId table) {
         // The sink's offsets table is not user data.
         boolean all = whitelist.isEmpty() && included.isEmpty() && !SinkConfig.OFFSETS.equalsIgnoreCase(table.table());
-        return (all || isListed(table) || matches(included, table)) && blacklist.stream().noneMatch(name -> matchesName(name, table)) && !matches(excluded, table);
+        return (all || isListed(table) || matches(included, table))
+                && blacklist.stream().noneMatch(name -> matchesName(name, table))
+                && !matches(excluded, table);
     }
 
     /** Whether the table is listed by name, in which case it must not be skipped silently. */
@@ -32,7 +38,9 @@ final class TableFilter {
 
     /** Returns the listed names that match no table. */
     List<String> missing(List<TableId> found) {
-        return whitelist.stream().filter(name -> found.stream().noneMatch(table -> matchesName(name, table))).toList();
+        return whitelist.stream()
+                .filter(name -> found.stream().noneMatch(table -> matchesName(name, table)))
+                .toList();
     }
 
     private static boolean matchesName(String name, TableId table) {
@@ -41,7 +49,9 @@ final class TableFilter {
     }
 
     private static boolean matches(List<Pattern> patterns, TableId table) {
-        return patterns.stream().anyMatch(pattern -> pattern.matcher(table.toString()).matches() || pattern.matcher(table.table()).matches());
+        return patterns.stream()
+                .anyMatch(pattern -> pattern.matcher(table.toString()).matches()
+                        || pattern.matcher(table.table()).matches());
     }
 
     /** Describes the filters as a suffix for a message; empty if all tables are selected. */
@@ -57,7 +67,12 @@ final class TableFilter {
 
     private static void append(StringBuilder description, String name, List<?> values) {
         if (!values.isEmpty()) {
-            description.append(description.isEmpty() ? " that matches " : ", ").append(name).append('=').append(String.join(",", values.stream().map(String::valueOf).toList()));
+            description
+                    .append(description.isEmpty() ? " that matches " : ", ")
+                    .append(name)
+                    .append('=')
+                    .append(String.join(
+                            ",", values.stream().map(String::valueOf).toList()));
         }
     }
 }

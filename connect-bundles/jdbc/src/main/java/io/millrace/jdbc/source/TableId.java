@@ -26,18 +26,26 @@ record TableId(String catalog, String schema, String table) implements Comparabl
 
     /** Encodes several table names as one setting value. */
     static String join(List<TableId> tables) {
-        return tables.stream().map(item -> encoded(item.catalog) + "." + encoded(item.schema) + "." + encoded(item.table)).collect(Collectors.joining(","));
+        return tables.stream()
+                .map(item -> encoded(item.catalog) + "." + encoded(item.schema) + "." + encoded(item.table))
+                .collect(Collectors.joining(","));
     }
 
     static List<TableId> split(String setting) {
-        return setting.isEmpty() ? List.of() : Arrays.stream(setting.split(",")).map(item -> {
-            String[] parts = item.split("\\.", -1);
-            return new TableId(decoded(parts[0]), decoded(parts[1]), decoded(parts[2]));
-        }).toList();
+        return setting.isEmpty()
+                ? List.of()
+                : Arrays.stream(setting.split(","))
+                        .map(item -> {
+                            String[] parts = item.split("\\.", -1);
+                            return new TableId(decoded(parts[0]), decoded(parts[1]), decoded(parts[2]));
+                        })
+                        .toList();
     }
 
     private static String encoded(String part) {
-        return part == null ? "" : URLEncoder.encode(part, StandardCharsets.UTF_8).replace(".", "%2E");
+        return part == null
+                ? ""
+                : URLEncoder.encode(part, StandardCharsets.UTF_8).replace(".", "%2E");
     }
 
     private static String decoded(String part) {

@@ -21,6 +21,7 @@ public final class TablePoller {
     private static final Logger LOG = LoggerFactory.getLogger(TablePoller.class);
     /** A poll must return regularly, so that the runtime can pause the task, for example. */
     private static final long MAX_WAIT_MS = 500;
+
     private static final long STOP_TIMEOUT_MS = 1_000;
 
     private final SourceConfig config;
@@ -30,6 +31,7 @@ public final class TablePoller {
     private final ReentrantLock polling = new ReentrantLock();
     /** Written under the lock; read without it to abort a slow statement. */
     private volatile Connection connection;
+
     private Dialect dialect;
 
     /** A table and the time of its next poll. */
@@ -44,14 +46,21 @@ public final class TablePoller {
     }
 
     /** @param offsets returns the last committed offset of a partition, or null */
-    public TablePoller(Map<String, String> properties, Connections connections, Function<Map<String, String>, Map<String, Object>> offsets) {
+    public TablePoller(
+            Map<String, String> properties,
+            Connections connections,
+            Function<Map<String, String>, Map<String, Object>> offsets) {
         this.config = new SourceConfig(properties);
         this.connections = connections;
         String prefix = config.getString(SourceConfig.PREFIX);
-        List<Origin> origins = config.hasQuery() ? List.of(Origin.of(config.query(), prefix))
-                : TableId.split(properties.getOrDefault(SourceConfig.TABLES, "")).stream().map(table -> Origin.of(table, prefix)).toList();
+        List<Origin> origins = config.hasQuery()
+                ? List.of(Origin.of(config.query(), prefix))
+                : TableId.split(properties.getOrDefault(SourceConfig.TABLES, "")).stream()
+                        .map(table -> Origin.of(table, prefix))
+                        .toList();
         Semaphore readAheadPermit = new Semaphore(1);
-        origins.forEach(origin -> tables.add(new ScheduledTable(new TableReader(config, origin, offsets.apply(origin.partition()), connections, readAheadPermit))));
+        origins.forEach(origin -> tables.add(new ScheduledTable(
+                new TableReader(config, origin, offsets.apply(origin.partition()), connections, readAheadPermit))));
     }
 
     /**
@@ -64,8 +73,10 @@ public final class TablePoller {
             next = next == null || scheduled.dueNanos - next.dueNanos < 0 ? scheduled : next;
         }
         long waitNanos = next == null ? TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS) : next.dueNanos - System.nanoTime();
-        if (waitNanos > 0 && (stopping.await(Math.min(waitNanos, TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS)), TimeUnit.NANOSECONDS)
-                || waitNanos > TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS))) {
+        if (waitNanos > 0
+                && (stopping.await(
+                                Math.min(waitNanos, TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS)), TimeUnit.NANOSECONDS)
+                        || waitNanos > TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS))) {
             return null;
         }
         polling.lock();
@@ -80,8 +91,8 @@ public final class TablePoller {
         try {
             connect();
             if (next == null) {
-                throw new RetriableException("no readable table exists yet at " + connections.redactedUrl() + new TableFilter(config)
-                        + "; reading starts as soon as one is created");
+                throw new RetriableException("no readable table exists yet at " + connections.redactedUrl()
+                        + new TableFilter(config) + "; reading starts as soon as one is created");
             }
             List<SourceRecord> records = next.reader.step(connection, dialect);
             endTransaction();
@@ -93,7 +104,10 @@ public final class TablePoller {
                 // Postpone this table so that it does not block the others.
                 next.dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(config.getLong("poll.interval.ms"));
             }
-            throw new RetriableException((next == null ? "the database" : next.reader.origin()) + " at " + connections.redactedUrl() + " cannot be read, will retry: " + SqlErrors.describe(e), e);
+            throw new RetriableException(
+                    (next == null ? "the database" : next.reader.origin()) + " at " + connections.redactedUrl()
+                            + " cannot be read, will retry: " + SqlErrors.describe(e),
+                    e);
         }
     }
 

@@ -34,9 +34,11 @@ final class TableReader {
     private Map<String, ?> offset;
     /** Null until connected. Rebuilt after a reconnect, because the table may have changed. */
     private ReadPlan plan;
+
     private PageReader pages;
     /** Written by the polling thread; other threads use it to abort. */
     private volatile ReadAhead readAhead;
+
     private Progress<List<String>> progress;
     private long pauseMs;
     private long waitedMs;
@@ -45,7 +47,12 @@ final class TableReader {
      * @param offset the last committed offset; null if there is none
      * @param readAheadPermit required to read ahead
      */
-    TableReader(SourceConfig config, Origin origin, Map<String, Object> offset, Connections connections, Semaphore readAheadPermit) {
+    TableReader(
+            SourceConfig config,
+            Origin origin,
+            Map<String, Object> offset,
+            Connections connections,
+            Semaphore readAheadPermit) {
         this.config = config;
         this.origin = origin;
         this.offset = offset;
@@ -93,7 +100,8 @@ final class TableReader {
             return List.of();
         }
         if (progress.step() == Progress.Step.FIND_WRITERS) {
-            Map<String, String> writers = progress.awaited().isEmpty() ? dialect.writers(connection) : dialect.running(connection);
+            Map<String, String> writers =
+                    progress.awaited().isEmpty() ? dialect.writers(connection) : dialect.running(connection);
             if (!progress.writers(writers.keySet())) {
                 waitForWriters(writers);
                 return List.of();
@@ -101,8 +109,12 @@ final class TableReader {
             waitedMs = 0;
         }
         SortKey first = plan.keys().getFirst();
-        return readPage(connection, dialect, new Condition(first.expression() + " <= " + dialect.parameter(first),
-                List.of(new Condition.Parameter(first, progress.bound().getFirst()))));
+        return readPage(
+                connection,
+                dialect,
+                new Condition(
+                        first.expression() + " <= " + dialect.parameter(first),
+                        List.of(new Condition.Parameter(first, progress.bound().getFirst()))));
     }
 
     private void initialize(Connection connection, Dialect dialect) throws SQLException {
@@ -111,7 +123,10 @@ final class TableReader {
         if (after == null) {
             after = initialPosition(newPlan, dialect);
         }
-        LOG.info("reading {} {}", origin, after == null ? "from the first row" : "after position " + String.join(", ", after));
+        LOG.info(
+                "reading {} {}",
+                origin,
+                after == null ? "from the first row" : "after position " + String.join(", ", after));
         plan = newPlan;
         pages = new PageReader(config, origin, newPlan, dialect, connections);
         readAhead = new ReadAhead(config, origin, newPlan, connections, readAheadPermit);
@@ -124,18 +139,32 @@ final class TableReader {
         if (offset == null || offset.isEmpty()) {
             return null;
         }
-        if (offset.size() > names.size() || !offset.keySet().equals(Set.copyOf(names.subList(0, offset.size()))) || offset.containsValue(null)) {
-            LOG.warn("ignoring the stored offset {} of {}, because its rows are now ordered by {}", offset, origin, names);
+        if (offset.size() > names.size()
+                || !offset.keySet().equals(Set.copyOf(names.subList(0, offset.size())))
+                || offset.containsValue(null)) {
+            LOG.warn(
+                    "ignoring the stored offset {} of {}, because its rows are now ordered by {}",
+                    offset,
+                    origin,
+                    names);
             return null;
         }
-        return names.subList(0, offset.size()).stream().map(name -> String.valueOf(offset.get(name))).toList();
+        return names.subList(0, offset.size()).stream()
+                .map(name -> String.valueOf(offset.get(name)))
+                .toList();
     }
 
     /** Returns the configured start position. It has only the first sort key; the others merely break ties. */
     private List<String> initialPosition(ReadPlan newPlan, Dialect dialect) {
-        Long time = config.getLong("timestamp.initial") != null ? config.getLong("timestamp.initial") : config.getLong("timestamp.initial.ms");
+        Long time = config.getLong("timestamp.initial") != null
+                ? config.getLong("timestamp.initial")
+                : config.getLong("timestamp.initial.ms");
         if (config.mode().usesTimestamp()) {
-            return time == null ? null : List.of(dialect.formatInstant(time == -1 ? Instant.now() : Instant.ofEpochMilli(time), newPlan.keys().getFirst()));
+            return time == null
+                    ? null
+                    : List.of(dialect.formatInstant(
+                            time == -1 ? Instant.now() : Instant.ofEpochMilli(time),
+                            newPlan.keys().getFirst()));
         }
         Long number = config.getLong("incrementing.initial");
         return number == null || !config.mode().usesIncrementing() ? null : List.of(number.toString());
@@ -143,13 +172,15 @@ final class TableReader {
 
     private List<String> highestKey(Connection connection, Dialect dialect) throws SQLException {
         SortKey key = plan.keys().getFirst();
-        Condition condition = Condition.of(key.expression() + " IS NOT NULL").and(config.mode().usesTimestamp() ? dialect.inThePast(key) : Condition.NONE);
+        Condition condition = Condition.of(key.expression() + " IS NOT NULL")
+                .and(config.mode().usesTimestamp() ? dialect.inThePast(key) : Condition.NONE);
         if (progress.after() != null) {
-            condition = condition.and(new Condition(key.expression() + " >= " + dialect.parameter(key),
+            condition = condition.and(new Condition(
+                    key.expression() + " >= " + dialect.parameter(key),
                     List.of(new Condition.Parameter(key, progress.after().getFirst()))));
         }
-        try (PreparedStatement query = connection.prepareStatement("SELECT " + dialect.selectExpression(key) + plan.from() + condition.where() + " ORDER BY "
-                + key.expression() + " DESC" + dialect.limit(1))) {
+        try (PreparedStatement query = connection.prepareStatement("SELECT " + dialect.selectExpression(key)
+                + plan.from() + condition.where() + " ORDER BY " + key.expression() + " DESC" + dialect.limit(1))) {
             for (int i = 0; i < condition.parameters().size(); i++) {
                 dialect.bind(query, i + 1, condition.parameters().get(i));
             }
@@ -165,14 +196,18 @@ final class TableReader {
         long before = waitedMs;
         waitedMs += pauseMs;
         if (before < WAIT_WARNING_MS && waitedMs >= WAIT_WARNING_MS) {
-            LOG.warn("new rows of {} are waiting for {}, which may still commit earlier rows", origin,
+            LOG.warn(
+                    "new rows of {} are waiting for {}, which may still commit earlier rows",
+                    origin,
                     progress.awaited().stream().map(writers::get).distinct().collect(Collectors.joining(", ")));
         }
     }
 
     private List<SourceRecord> readPage(Connection connection, Dialect dialect, Condition bound) throws SQLException {
         List<String> before = progress.after();
-        PageReader.Page page = readAhead.isActive() ? readAhead.next(progress.bound()) : pages.next(connection, dialect, before, bound);
+        PageReader.Page page = readAhead.isActive()
+                ? readAhead.next(progress.bound())
+                : pages.next(connection, dialect, before, bound);
         if (!page.more()) {
             readAhead.close();
         } else if (config.mode() != Mode.BULK && !readAhead.isActive()) {
@@ -195,12 +230,23 @@ final class TableReader {
         List<String> reached = before;
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
-            if (plan.unique() || i == rows.size() - 1 || !row.position().equals(rows.get(i + 1).position())) {
+            if (plan.unique()
+                    || i == rows.size() - 1
+                    || !row.position().equals(rows.get(i + 1).position())) {
                 reached = row.position();
             }
             RowConverter.Converted converted = row.converted();
-            records.add(new SourceRecord(partition, offset(reached), origin.topic(), null, converted.key() == null ? null : converted.key().schema(), converted.key(),
-                    converted.value().schema(), converted.value(), null, converted.headers()));
+            records.add(new SourceRecord(
+                    partition,
+                    offset(reached),
+                    origin.topic(),
+                    null,
+                    converted.key() == null ? null : converted.key().schema(),
+                    converted.key(),
+                    converted.value().schema(),
+                    converted.value(),
+                    null,
+                    converted.headers()));
         }
         return records;
     }

@@ -40,7 +40,8 @@ public final class TableSearch {
      * @param missing  configured names that match no table
      * @param others   tables that are not selected
      */
-    private record Found(List<TableId> readable, Map<TableId, String> problems, List<String> missing, List<TableId> others) {}
+    private record Found(
+            List<TableId> readable, Map<TableId, String> problems, List<String> missing, List<TableId> others) {}
 
     /**
      * Returns the tables to read, grouped deterministically for the tasks. Logs each skipped table once.
@@ -51,7 +52,9 @@ public final class TableSearch {
         try (Connection connection = connections.open()) {
             Found found = find(connection, Dialect.of(connection, config));
             found.problems().forEach((_, problem) -> warn("skipping a table: " + problem));
-            found.missing().forEach(name -> warn("table " + name + " does not exist yet at " + connections.redactedUrl() + "; reading starts as soon as it is created"));
+            found.missing()
+                    .forEach(name -> warn("table " + name + " does not exist yet at " + connections.redactedUrl()
+                            + "; reading starts as soon as it is created"));
             List<List<TableId>> assignment = new ArrayList<>();
             for (int i = 0; i < found.readable().size(); i++) {
                 if (i < groups) {
@@ -72,13 +75,19 @@ public final class TableSearch {
     private Found find(Connection connection, Dialect dialect) throws SQLException {
         List<TableId> all = dialect.tables(connection).stream().sorted().toList();
         List<TableId> selected = all.stream().filter(filter::includes).toList();
-        Found found = new Found(new ArrayList<>(), new TreeMap<>(), filter.missing(selected), all.stream().filter(table -> !filter.includes(table)).toList());
+        Found found = new Found(
+                new ArrayList<>(),
+                new TreeMap<>(),
+                filter.missing(selected),
+                all.stream().filter(table -> !filter.includes(table)).toList());
         Map<String, TableId> topics = new HashMap<>();
         accepted.retainAll(selected);
         for (TableId table : selected) {
             Origin origin = Origin.of(table, "");
             TableId other = topics.putIfAbsent(origin.topic(), table);
-            String problem = other != null ? "table " + table + " would have the same topic as " + other + "; choose one with schema.pattern or table.exclude.list"
+            String problem = other != null
+                    ? "table " + table + " would have the same topic as " + other
+                            + "; choose one with schema.pattern or table.exclude.list"
                     : accepted.contains(table) ? null : problemOrError(connection, dialect, origin);
             if (problem == null) {
                 accepted.add(table);
@@ -109,20 +118,30 @@ public final class TableSearch {
             return e.getMessage();
         }
         // No database reports the nullability of a view's columns.
-        boolean isPlainTable = origin.table() != null && config.getList("table.types").equals(List.of("TABLE"));
+        boolean isPlainTable =
+                origin.table() != null && config.getList("table.types").equals(List.of("TABLE"));
         if (!plan.nullable().isEmpty() && isPlainTable && config.getBoolean("validate.non.null")) {
             String column = plan.nullable().getFirst();
-            return "column " + column + " of " + origin + " may be NULL, and rows with NULL in it would never be read; run ALTER TABLE " + dialect.quoted(origin.table())
-                    + " ALTER COLUMN " + dialect.quoted(column) + " SET NOT NULL, or set validate.non.null=false";
+            return "column " + column + " of " + origin
+                    + " may be NULL, and rows with NULL in it would never be read; run ALTER TABLE "
+                    + dialect.quoted(origin.table()) + " ALTER COLUMN " + dialect.quoted(column)
+                    + " SET NOT NULL, or set validate.non.null=false";
         }
         String orderingProblem = origin.table() != null && config.mode() == SourceConfig.Mode.INCREMENTING
-                ? dialect.orderingProblem(connection, origin.table(), plan.keys().getFirst()) : null;
+                ? dialect.orderingProblem(
+                        connection, origin.table(), plan.keys().getFirst())
+                : null;
         if (orderingProblem != null) {
             return orderingProblem;
         }
-        if (isPlainTable && !plan.keys().isEmpty() && dialect.leadingIndexColumns(connection, origin.table()).stream().noneMatch(plan.keys().getFirst()::isIndexedAs)) {
-            warn(origin + " has no index that begins with " + plan.keys().getFirst().name() + ", so each poll scans the whole table; run CREATE INDEX ON "
-                    + dialect.quoted(origin.table()) + plan.keys().stream().map(SortKey::indexExpression).collect(Collectors.joining(", ", " (", ")")));
+        if (isPlainTable
+                && !plan.keys().isEmpty()
+                && dialect.leadingIndexColumns(connection, origin.table()).stream()
+                        .noneMatch(plan.keys().getFirst()::isIndexedAs)) {
+            warn(origin + " has no index that begins with "
+                    + plan.keys().getFirst().name() + ", so each poll scans the whole table; run CREATE INDEX ON "
+                    + dialect.quoted(origin.table())
+                    + plan.keys().stream().map(SortKey::indexExpression).collect(Collectors.joining(", ", " (", ")")));
         }
         return null;
     }
@@ -151,8 +170,12 @@ public final class TableSearch {
                     }
                 });
                 if (!found.missing().isEmpty()) {
-                    problems.put(SourceConfig.WHITELIST, "cannot find table " + String.join(", ", found.missing()) + " of type " + String.join(" or ", config.getList(
-                            "table.types")) + " that the user may read" + others(found) + "; correct the name, or list a table that does not exist yet in " + SourceConfig.INCLUDE);
+                    problems.put(
+                            SourceConfig.WHITELIST,
+                            "cannot find table " + String.join(", ", found.missing()) + " of type "
+                                    + String.join(" or ", config.getList("table.types")) + " that the user may read"
+                                    + others(found) + "; correct the name, or list a table that does not exist yet in "
+                                    + SourceConfig.INCLUDE);
                 }
             }
         }
@@ -160,8 +183,14 @@ public final class TableSearch {
     }
 
     private static String others(Found found) {
-        return found.others().isEmpty() ? "" : "; available tables: " + found.others().stream().limit(MAX_LISTED_TABLES).map(TableId::toString).collect(Collectors.joining(", "))
-                + (found.others().size() > MAX_LISTED_TABLES ? " and others" : "");
+        return found.others().isEmpty()
+                ? ""
+                : "; available tables: "
+                        + found.others().stream()
+                                .limit(MAX_LISTED_TABLES)
+                                .map(TableId::toString)
+                                .collect(Collectors.joining(", "))
+                        + (found.others().size() > MAX_LISTED_TABLES ? " and others" : "");
     }
 
     private void validateQuery(Connection connection, Dialect dialect, Map<String, String> problems) {

@@ -19,14 +19,41 @@ import org.apache.kafka.connect.errors.DataException;
 /** Converts values for drivers other than PostgreSQL's, by the column's equivalent PostgreSQL type. Not thread-safe. */
 public final class ColumnValue {
 
-    private static final DateTimeFormatter TIMESTAMP_PARSER = new DateTimeFormatterBuilder().parseLenient().appendValue(ChronoField.YEAR, 4).appendPattern("-MM-dd")
-            .optionalStart().optionalStart().appendLiteral('T').optionalEnd().optionalStart().appendLiteral(' ').optionalEnd().append(DateTimeFormatter.ISO_LOCAL_TIME)
-            .optionalStart().optionalStart().appendLiteral(' ').optionalEnd().appendOffset("+HH:mm:ss", "Z").optionalEnd().optionalEnd().toFormatter(Locale.ROOT);
-    private static final DateTimeFormatter TIME_PARSER = new DateTimeFormatterBuilder().parseLenient().append(DateTimeFormatter.ISO_LOCAL_TIME)
-            .optionalStart().appendOffset("+HH:mm:ss", "Z").optionalEnd().toFormatter(Locale.ROOT);
-    private static final DateTimeFormatter TIME_FORMAT = new DateTimeFormatterBuilder().appendPattern("HH:mm:ss")
-            .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true).toFormatter(Locale.ROOT);
-    private static final DateTimeFormatter TIMESTAMP_FORMAT = new DateTimeFormatterBuilder().appendPattern("uuuu-MM-dd ").append(TIME_FORMAT).toFormatter(Locale.ROOT);
+    private static final DateTimeFormatter TIMESTAMP_PARSER = new DateTimeFormatterBuilder()
+            .parseLenient()
+            .appendValue(ChronoField.YEAR, 4)
+            .appendPattern("-MM-dd")
+            .optionalStart()
+            .optionalStart()
+            .appendLiteral('T')
+            .optionalEnd()
+            .optionalStart()
+            .appendLiteral(' ')
+            .optionalEnd()
+            .append(DateTimeFormatter.ISO_LOCAL_TIME)
+            .optionalStart()
+            .optionalStart()
+            .appendLiteral(' ')
+            .optionalEnd()
+            .appendOffset("+HH:mm:ss", "Z")
+            .optionalEnd()
+            .optionalEnd()
+            .toFormatter(Locale.ROOT);
+    private static final DateTimeFormatter TIME_PARSER = new DateTimeFormatterBuilder()
+            .parseLenient()
+            .append(DateTimeFormatter.ISO_LOCAL_TIME)
+            .optionalStart()
+            .appendOffset("+HH:mm:ss", "Z")
+            .optionalEnd()
+            .toFormatter(Locale.ROOT);
+    private static final DateTimeFormatter TIME_FORMAT = new DateTimeFormatterBuilder()
+            .appendPattern("HH:mm:ss")
+            .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+            .toFormatter(Locale.ROOT);
+    private static final DateTimeFormatter TIMESTAMP_FORMAT = new DateTimeFormatterBuilder()
+            .appendPattern("uuuu-MM-dd ")
+            .append(TIME_FORMAT)
+            .toFormatter(Locale.ROOT);
 
     private static final Pattern BEYOND_A_DAY = Pattern.compile("(-\\d+|2[4-9]|[3-9]\\d|\\d{3}):\\d\\d:\\d\\d.*");
 
@@ -53,11 +80,14 @@ public final class ColumnValue {
             return MysqlBytes.of(value);
         }
         // Many databases store booleans as numbers.
-        boolean booleanAsNumber = value instanceof Boolean && (type.endsWith("int") || type.equals("integer") || type.equals("numeric"));
+        boolean booleanAsNumber =
+                value instanceof Boolean && (type.endsWith("int") || type.equals("integer") || type.equals("numeric"));
         Object converted = conversion.convert(booleanAsNumber ? (Object) ((Boolean) value ? 1 : 0) : value, type);
         return switch (converted) {
             case null -> null;
-            case Number number when asStrings && !Double.isFinite(number.doubleValue()) && !(number instanceof java.math.BigDecimal) -> throw typeMismatch(value, null);
+            case Number number
+            when asStrings && !Double.isFinite(number.doubleValue()) && !(number instanceof java.math.BigDecimal) ->
+                throw typeMismatch(value, null);
             // The digits of the largest float are above the range of a FLOAT column.
             case Float number when Math.abs(number) == Float.MAX_VALUE -> Double.valueOf(number.doubleValue());
             // Widening a float to a double would add spurious digits.
@@ -102,13 +132,17 @@ public final class ColumnValue {
     private Object timestamp(String text) {
         TemporalAccessor parsed = TIMESTAMP_PARSER.parse(text.strip());
         LocalTime time = parsed.query(TemporalQueries.localTime());
-        LocalDateTime local = parsed.query(TemporalQueries.localDate()).atTime(time == null ? LocalTime.MIDNIGHT : time);
+        LocalDateTime local =
+                parsed.query(TemporalQueries.localDate()).atTime(time == null ? LocalTime.MIDNIGHT : time);
         ZoneOffset offset = parsed.isSupported(ChronoField.OFFSET_SECONDS) ? ZoneOffset.from(parsed) : null;
         if (type.equals("timestamp with time zone")) {
-            OffsetDateTime timestamp = (offset == null ? local.atZone(zone).toOffsetDateTime() : local.atOffset(offset)).withOffsetSameInstant(ZoneOffset.UTC);
+            OffsetDateTime timestamp = (offset == null ? local.atZone(zone).toOffsetDateTime() : local.atOffset(offset))
+                    .withOffsetSameInstant(ZoneOffset.UTC);
             return asStrings ? TIMESTAMP_FORMAT.format(timestamp) : timestamp;
         }
-        LocalDateTime timestamp = offset == null ? local : local.atOffset(offset).withOffsetSameInstant(ZoneOffset.UTC).toLocalDateTime();
+        LocalDateTime timestamp = offset == null
+                ? local
+                : local.atOffset(offset).withOffsetSameInstant(ZoneOffset.UTC).toLocalDateTime();
         return asStrings ? TIMESTAMP_FORMAT.format(timestamp) : timestamp;
     }
 }

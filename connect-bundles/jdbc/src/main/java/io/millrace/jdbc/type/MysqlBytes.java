@@ -9,6 +9,7 @@ public final class MysqlBytes {
 
     /** Column type names used in place of a PostgreSQL type name. */
     public static final String GEOMETRY = "MySQL geometry";
+
     public static final String VECTOR = "MySQL vector";
 
     private MysqlBytes() {}
@@ -16,7 +17,8 @@ public final class MysqlBytes {
     /** @param value Debezium's form, or the stored bytes */
     static byte[] of(Object value) {
         if (value instanceof List<?> elements) {
-            ByteBuffer vector = ByteBuffer.allocate(Float.BYTES * elements.size()).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer vector =
+                    ByteBuffer.allocate(Float.BYTES * elements.size()).order(ByteOrder.LITTLE_ENDIAN);
             elements.forEach(element -> vector.putFloat(Float.parseFloat(String.valueOf(element))));
             return vector.array();
         }
@@ -24,6 +26,10 @@ public final class MysqlBytes {
             return Bytes.of(value);
         }
         byte[] wkb = Bytes.of(Fields.of(value, "wkb"));
-        return ByteBuffer.allocate(Integer.BYTES + wkb.length).order(ByteOrder.LITTLE_ENDIAN).putInt(Fields.of(value, "srid") instanceof Number srid ? srid.intValue() : 0).put(wkb).array();
+        return ByteBuffer.allocate(Integer.BYTES + wkb.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(Fields.of(value, "srid") instanceof Number srid ? srid.intValue() : 0)
+                .put(wkb)
+                .array();
     }
 }

@@ -10,14 +10,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ColumnLimitTest {
 
     @ParameterizedTest
-    @CsvSource({"smallint, 32767, ", "smallint, 32768, integer", "smallint, 2147483648, bigint", "integer, -2147483648, ", "integer, -2147483649, bigint", "bigint, 9223372036854775807, "})
+    @CsvSource({
+        "smallint, 32767, ",
+        "smallint, 32768, integer",
+        "smallint, 2147483648, bigint",
+        "integer, -2147483648, ",
+        "integer, -2147483649, bigint",
+        "bigint, 9223372036854775807, "
+    })
     void anIntegerGetsTheNarrowestTypeThatFits(String declared, long value, String wider) {
         assertThat(ColumnLimit.of(declared).widerType(value)).isEqualTo(wider);
     }
 
     @ParameterizedTest
-    @CsvSource({"'numeric(5,2)', 999.99, ", "'numeric(5,2)', 999.990, ", "'numeric(5,2)', 1000, numeric", "'numeric(5,2)', 0.001, numeric", "'numeric(3,5)', 0.00123, ", "'numeric(2,-3)', 45000, ",
-        "integer, 7.00, ", "integer, 7.5, numeric", "bigint, 9223372036854775808, numeric"})
+    @CsvSource({
+        "'numeric(5,2)', 999.99, ",
+        "'numeric(5,2)', 999.990, ",
+        "'numeric(5,2)', 1000, numeric",
+        "'numeric(5,2)', 0.001, numeric",
+        "'numeric(3,5)', 0.00123, ",
+        "'numeric(2,-3)', 45000, ",
+        "integer, 7.00, ",
+        "integer, 7.5, numeric",
+        "bigint, 9223372036854775808, numeric"
+    })
     void noDigitOfADecimalNumberIsLost(String declared, BigDecimal value, String wider) {
         assertThat(ColumnLimit.of(declared).widerType(value)).isEqualTo(wider);
     }

@@ -9,7 +9,8 @@ class MysqlDialectTest {
 
     @Test
     void namesGoToTheDriverInBackticks() {
-        assertThat(MysqlDialect.withBackticks("INSERT INTO " + new TableName("a.b", "t") + " (" + TableName.quote(List.of("path\\", "x\"`$1?")) + ") VALUES (?, ?)"))
+        assertThat(MysqlDialect.withBackticks("INSERT INTO " + new TableName("a.b", "t") + " ("
+                        + TableName.quote(List.of("path\\", "x\"`$1?")) + ") VALUES (?, ?)"))
                 .isEqualTo("INSERT INTO `a.b`.`t` (`path\\`, `x\"``$1?`) VALUES (?, ?)");
     }
 }

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.api.Test;
 
 /** Simulates a reader that polls a table while transactions write to it, interleaved by a seed. */
 class ProgressTest {
@@ -38,7 +38,9 @@ class ProgressTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Table table = new Table(kind, new Random(seed));
             table.simulate(table::readSafely);
-            assertThat(table.read).as("%s, seed %d", kind, seed).containsExactlyElementsOf(table.committed.stream().sorted().toList());
+            assertThat(table.read)
+                    .as("%s, seed %d", kind, seed)
+                    .containsExactlyElementsOf(table.committed.stream().sorted().toList());
         }
     }
 
@@ -53,12 +55,17 @@ class ProgressTest {
                 CommitDelay writers = new CommitDelay(delay);
                 table.simulate(() -> table.readDelayed(writers));
                 if (delay == MAX_TRANSACTION_STEPS) {
-                    assertThat(table.read).as("%s, seed %d", kind, seed).containsExactlyElementsOf(table.committed.stream().sorted().toList());
+                    assertThat(table.read)
+                            .as("%s, seed %d", kind, seed)
+                            .containsExactlyElementsOf(
+                                    table.committed.stream().sorted().toList());
                 }
                 lost += table.read.size() < table.committed.size() ? 1 : 0;
             }
         }
-        assertThat(lost).as("runs of %d that lost a row with a shorter delay", SEEDS).isPositive();
+        assertThat(lost)
+                .as("runs of %d that lost a row with a shorter delay", SEEDS)
+                .isPositive();
     }
 
     @ParameterizedTest
@@ -134,7 +141,9 @@ class ProgressTest {
         private void tick() {
             clock++;
             if (limited) {
-                List.copyOf(running).stream().filter(txn -> clock - txn.startTime >= MAX_TRANSACTION_STEPS).forEach(this::end);
+                List.copyOf(running).stream()
+                        .filter(txn -> clock - txn.startTime >= MAX_TRANSACTION_STEPS)
+                        .forEach(this::end);
             }
         }
 
@@ -177,18 +186,28 @@ class ProgressTest {
         }
 
         private List<Integer> page(Integer after, int upTo) {
-            return committed.stream().filter(key -> (after == null || key > after) && key <= upTo).sorted().limit(3).toList();
+            return committed.stream()
+                    .filter(key -> (after == null || key > after) && key <= upTo)
+                    .sorted()
+                    .limit(3)
+                    .toList();
         }
 
         void readDelayed(CommitDelay writers) {
             limited = true;
             tick();
             long now = clock * 1_000_000L;
-            readSafely(200, () -> (progress.awaited().isEmpty() ? writers.writers(now) : writers.running(now)).keySet());
+            readSafely(
+                    200, () -> (progress.awaited().isEmpty() ? writers.writers(now) : writers.running(now)).keySet());
         }
 
         void readSafely() {
-            readSafely(20, () -> running.stream().filter(txn -> kind == Key.TIME || txn.writes).map(txn -> txn.name).collect(Collectors.toSet()));
+            readSafely(
+                    20,
+                    () -> running.stream()
+                            .filter(txn -> kind == Key.TIME || txn.writes)
+                            .map(txn -> txn.name)
+                            .collect(Collectors.toSet()));
         }
 
         /** Runs one step. The task is killed in one of {@code killOneIn} steps. */

@@ -14,8 +14,10 @@ class GeometryTest {
     @CsvSource({
         "0101000000000000000000f03f0000000000000040, 0101000020E6100000000000000000F03F0000000000000040",
         "0101000020e6100000000000000000f03f0000000000000040, 0101000020E6100000000000000000F03F0000000000000040",
-        "00000000013ff00000000000004000000000000000, 0020000001000010E63FF00000000000004000000000000000"})
+        "00000000013ff00000000000004000000000000000, 0020000001000010E63FF00000000000004000000000000000"
+    })
     void aGeographyEmbedsItsSridExactlyOnce(String captured, String written) {
-        assertThat(Literal.of(Map.of("wkb", HexFormat.of().parseHex(captured), "srid", 4326L), "geography")).isEqualTo(written);
+        assertThat(Literal.of(Map.of("wkb", HexFormat.of().parseHex(captured), "srid", 4326L), "geography"))
+                .isEqualTo(written);
     }
 }

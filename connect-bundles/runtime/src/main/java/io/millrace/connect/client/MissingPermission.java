@@ -21,13 +21,17 @@ public final class MissingPermission {
         for (Throwable cause = failure; cause != null && cause != cause.getCause(); cause = cause.getCause()) {
             String permission = switch (cause) {
                 case TransactionalIdAuthorizationException _ -> "WRITE on transactional id " + transactional.get();
-                case TopicAuthorizationException topics when !topics.unauthorizedTopics().isEmpty() -> (sink ? "READ" : "WRITE") + " on topic "
-                        + String.join(", ", topics.unauthorizedTopics());
-                case GroupAuthorizationException group when group.groupId() != null -> "READ on group " + group.groupId();
+                case TopicAuthorizationException topics
+                when !topics.unauthorizedTopics().isEmpty() ->
+                    (sink ? "READ" : "WRITE") + " on topic " + String.join(", ", topics.unauthorizedTopics());
+                case GroupAuthorizationException group
+                when group.groupId() != null -> "READ on group " + group.groupId();
                 default -> "";
             };
             if (!permission.isEmpty()) {
-                return new ConnectException("this task's Kafka user lacks the permission " + permission + "; add it with kafka-acls", failure);
+                return new ConnectException(
+                        "this task's Kafka user lacks the permission " + permission + "; add it with kafka-acls",
+                        failure);
             }
             if (cause instanceof AuthorizationException) {
                 return failure;

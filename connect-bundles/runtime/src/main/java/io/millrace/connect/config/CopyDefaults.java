@@ -18,7 +18,8 @@ public final class CopyDefaults {
 
     static void addTo(Map<String, String> config) {
         if (isCopy(config)) {
-            Map.of("tasks.max", "2", ConnectorConfig.KEY_CONVERTER, BYTES, ConnectorConfig.VALUE_CONVERTER, BYTES).forEach(config::putIfAbsent);
+            Map.of("tasks.max", "2", ConnectorConfig.KEY_CONVERTER, BYTES, ConnectorConfig.VALUE_CONVERTER, BYTES)
+                    .forEach(config::putIfAbsent);
         }
     }
 }

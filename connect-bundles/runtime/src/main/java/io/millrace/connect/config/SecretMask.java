@@ -23,13 +23,18 @@ record SecretMask(Map<String, String> replacements) {
 
     /** @param text may be null */
     String apply(String text) {
-        List<String> found = text == null ? List.of() : replacements.keySet().stream().filter(text::contains)
-                .sorted(Comparator.comparingInt(String::length).reversed()).toList();
+        List<String> found = text == null
+                ? List.of()
+                : replacements.keySet().stream()
+                        .filter(text::contains)
+                        .sorted(Comparator.comparingInt(String::length).reversed())
+                        .toList();
         if (found.isEmpty()) {
             return text;
         }
         return Pattern.compile(found.stream().map(SecretMask::pattern).collect(Collectors.joining("|")))
-                .matcher(text).replaceAll(match -> Matcher.quoteReplacement(replacements.get(match.group())));
+                .matcher(text)
+                .replaceAll(match -> Matcher.quoteReplacement(replacements.get(match.group())));
     }
 
     private static String pattern(String secret) {

@@ -32,10 +32,10 @@ public final class Secrets {
 
     /** Least recently used first. Guarded by the class's monitor. */
     private static final LinkedHashMap<String, String> KNOWN = new LinkedHashMap<>(16, 0.75f, true);
+
     private static volatile SecretMask currentMask = new SecretMask(Map.of());
 
-    private Secrets() {
-    }
+    private Secrets() {}
 
     /** @return the text with variables, or {@code [hidden]}, in place of secrets; null for null */
     public static String mask(String text) {
@@ -49,7 +49,9 @@ public final class Secrets {
                 found.putAll(of(config, key));
             }
         });
-        found.keySet().removeIf(secret -> secret.length() > MAX_LENGTH || COMMON.matcher(secret).matches());
+        found.keySet()
+                .removeIf(secret ->
+                        secret.length() > MAX_LENGTH || COMMON.matcher(secret).matches());
         if (!found.isEmpty()) {
             add(found);
         }
@@ -77,7 +79,8 @@ public final class Secrets {
             found.put(value.strip(), HIDDEN);
         }
         if (value.length() <= MAX_LENGTH) {
-            EMBEDDED.forEach(pattern -> pattern.matcher(value).results().forEach(match -> found.put(match.group(1), HIDDEN)));
+            EMBEDDED.forEach(
+                    pattern -> pattern.matcher(value).results().forEach(match -> found.put(match.group(1), HIDDEN)));
         }
         config.secrets().forEach((secret, variable) -> {
             if (value.contains(secret) && !value.equals(config.raw().get(key))) {

@@ -11,6 +11,7 @@ final class JsonBytes {
     private static final int MAX_FRACTION_DIGITS = 3;
     /** Java prints numbers in this range without an exponent. */
     private static final double MIN_PLAIN = 1e-3;
+
     private static final double MAX_PLAIN = 1e7;
     private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
     /** The character after the backslash; 0 for characters that are written literally or as a Unicode escape. */

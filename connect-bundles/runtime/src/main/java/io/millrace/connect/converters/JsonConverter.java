@@ -23,9 +23,11 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
     /** Marks a schema that was seen only once. Some sources create a new schema for every record. */
     private static final CachedSchema SEEN_ONCE = new CachedSchema(null, null, null);
 
-    private final org.apache.kafka.connect.json.JsonConverter payloadConverter = new org.apache.kafka.connect.json.JsonConverter();
+    private final org.apache.kafka.connect.json.JsonConverter payloadConverter =
+            new org.apache.kafka.connect.json.JsonConverter();
     /** Guarded by itself. */
     private final Map<Schema, CachedSchema> schemas = new IdentityHashMap<>();
+
     private final AtomicReference<JsonBytes> spareBuffer = new AtomicReference<>();
     private volatile CachedSchema last = SEEN_ONCE;
     private JsonConverterConfig config;
@@ -47,7 +49,8 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
 
     @Override
     public byte[] fromConnectData(String topic, Schema schema, Object value) {
-        CachedSchema cached = schema == null || value == null || hasFixedSchema ? SEEN_ONCE : lookUp(topic, schema, value);
+        CachedSchema cached =
+                schema == null || value == null || hasFixedSchema ? SEEN_ONCE : lookUp(topic, schema, value);
         if (cached == SEEN_ONCE) {
             return super.fromConnectData(topic, schema, value);
         }
@@ -94,7 +97,8 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
                 cached = SEEN_ONCE;
                 schemas.put(schema, cached);
             } else if (cached == SEEN_ONCE) {
-                cached = new CachedSchema(schema, head(topic, schema, value), new JsonValueWriter(schema, config, payloadConverter));
+                cached = new CachedSchema(
+                        schema, head(topic, schema, value), new JsonValueWriter(schema, config, payloadConverter));
                 schemas.put(schema, cached);
             }
             if (cached != SEEN_ONCE) {
@@ -110,6 +114,7 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
             return new byte[0];
         }
         byte[] serialized = super.fromConnectData(topic, schema, value);
-        return Arrays.copyOf(serialized, serialized.length - payloadConverter.fromConnectData(topic, schema, value).length - 1);
+        return Arrays.copyOf(
+                serialized, serialized.length - payloadConverter.fromConnectData(topic, schema, value).length - 1);
     }
 }

@@ -14,8 +14,10 @@ import java.util.Map;
 /** Parses schemaless JSON into the same values as Kafka's converter, without its intermediate node tree. */
 final class JsonReader {
 
-    private static final JsonFactory JSON = JsonFactory.builder().enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
-            .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER).build();
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
+            .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+            .build();
 
     private JsonReader() {}
 
@@ -34,7 +36,10 @@ final class JsonReader {
             case START_OBJECT -> readObject(parser);
             case START_ARRAY -> readArray(parser);
             case VALUE_STRING -> parser.getText();
-            case VALUE_NUMBER_INT -> parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? parser.getBigIntegerValue().longValue() : parser.getLongValue();
+            case VALUE_NUMBER_INT ->
+                parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                        ? parser.getBigIntegerValue().longValue()
+                        : parser.getLongValue();
             case VALUE_NUMBER_FLOAT -> readDouble(parser);
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;

@@ -38,18 +38,24 @@ final class JsonValueWriter {
     private final JsonValueWriter elements;
     private final Object nullReplacement;
     private final JsonConverter fallback;
-/** @param fallback Kafka's converter, configured to write no schemas */
+    /** @param fallback Kafka's converter, configured to write no schemas */
     /** @param fallback writes no schemas */
     JsonValueWriter(Schema schema, JsonConverterConfig config, JsonConverter fallback) {
         this.schema = schema;
         this.fallback = fallback;
         type = schema.type();
         decimal = Decimal.LOGICAL_NAME.equals(schema.name());
-        rare = schema.name() != null && RARE.contains(schema.name()) || decimal && config.decimalFormat() != DecimalFormat.BASE64;
+        rare = schema.name() != null && RARE.contains(schema.name())
+                || decimal && config.decimalFormat() != DecimalFormat.BASE64;
         nullReplacement = config.replaceNullWithDefault() ? schema.defaultValue() : null;
         elements = type == Schema.Type.ARRAY ? new JsonValueWriter(schema.valueSchema(), config, fallback) : null;
         List<Field> fields = type == Schema.Type.STRUCT ? schema.fields() : List.of();
-        columns = fields.stream().map(field -> new Column(field, name(field), field.schema().defaultValue() != null, new JsonValueWriter(field.schema(), config, fallback)))
+        columns = fields.stream()
+                .map(field -> new Column(
+                        field,
+                        name(field),
+                        field.schema().defaultValue() != null,
+                        new JsonValueWriter(field.schema(), config, fallback)))
                 .toArray(Column[]::new);
     }
 
@@ -81,13 +87,20 @@ final class JsonValueWriter {
             case INT16 -> value instanceof Short number && writeInteger(number, out);
             case INT32 -> value instanceof Integer number && writeInteger(number, out);
             case INT64 -> value instanceof Long number && writeInteger(number, out);
-            case FLOAT32 -> value instanceof Float number && writeNumber(number.toString(), Float.isFinite(number), out);
+            case FLOAT32 ->
+                value instanceof Float number && writeNumber(number.toString(), Float.isFinite(number), out);
             case FLOAT64 -> value instanceof Double number && writeNumber(number, out);
             case BOOLEAN -> value instanceof Boolean flag && writeNumber(flag.toString(), true, out);
             case STRING -> value instanceof String text && writeString(text, out);
-            case BYTES -> value instanceof byte[] bytes ? writeBytes(bytes, out) : value instanceof ByteBuffer buffer && writeBytes(buffer.array(), out);
+            case BYTES ->
+                value instanceof byte[] bytes
+                        ? writeBytes(bytes, out)
+                        : value instanceof ByteBuffer buffer && writeBytes(buffer.array(), out);
             case ARRAY -> value instanceof Collection<?> list && writeList(list, out);
-            case STRUCT -> value instanceof Struct row && (row.schema() == schema || row.schema().equals(schema)) && writeStruct(row, out);
+            case STRUCT ->
+                value instanceof Struct row
+                        && (row.schema() == schema || row.schema().equals(schema))
+                        && writeStruct(row, out);
             case MAP -> false;
         };
     }
@@ -144,7 +157,8 @@ final class JsonValueWriter {
         for (Column column : columns) {
             out.writeRaw(column.name);
             // Access by index is faster than by name, but replaces null with the default.
-            column.writer.write(column.hasDefault ? row.getWithoutDefault(column.field.name()) : row.get(column.field), out);
+            column.writer.write(
+                    column.hasDefault ? row.getWithoutDefault(column.field.name()) : row.get(column.field), out);
         }
         if (columns.length == 0) {
             out.writeRaw((byte) '{');

@@ -9,6 +9,8 @@ public final class KafkaNames {
         if (type == JsonConverter.class) {
             return org.apache.kafka.connect.json.JsonConverter.class.getName();
         }
-        return StandIn.class.isAssignableFrom(type) ? "org.apache.kafka.connect.converters." + type.getSimpleName() : type.getName();
+        return StandIn.class.isAssignableFrom(type)
+                ? "org.apache.kafka.connect.converters." + type.getSimpleName()
+                : type.getName();
     }
 }

@@ -28,15 +28,26 @@ public final class ConnectorDetails {
         return call(name, "connectorSignal", "does not support signals", signal);
     }
 
-    private Object call(String name, String method, String unsupportedMessage, Map<?, ?>... extraArguments) throws InterruptedException {
+    private Object call(String name, String method, String unsupportedMessage, Map<?, ?>... extraArguments)
+            throws InterruptedException {
         HostedConnector connector = herder.connector(name);
         try {
-            ConnectorHooks.Target target = ConnectorHooks.find(connector, herder.node()).orElseThrow(() -> new HttpError(409, "the plugin of connector " + name + " is not installed; install it"));
+            ConnectorHooks.Target target = ConnectorHooks.find(connector, herder.node())
+                    .orElseThrow(() ->
+                            new HttpError(409, "the plugin of connector " + name + " is not installed; install it"));
             Map<?, ?>[] arguments = new Map<?, ?>[extraArguments.length + 1];
             arguments[0] = target.config();
             System.arraycopy(extraArguments, 0, arguments, 1, extraArguments.length);
-            return ConnectorHooks.call("call-" + name, target.entry().provided(), herder.node().settings().callLimit(), method, arguments)
-                    .orElseThrow(() -> new HttpError(404, "connector " + name + ": its class " + target.entry().name() + " " + unsupportedMessage));
+            return ConnectorHooks.call(
+                            "call-" + name,
+                            target.entry().provided(),
+                            herder.node().settings().callLimit(),
+                            method,
+                            arguments)
+                    .orElseThrow(() -> new HttpError(
+                            404,
+                            "connector " + name + ": its class "
+                                    + target.entry().name() + " " + unsupportedMessage));
         } catch (ConfigException e) {
             throw new HttpError(400, e.getMessage());
         } catch (ConnectException e) {

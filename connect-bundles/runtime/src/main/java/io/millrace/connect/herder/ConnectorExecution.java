@@ -35,12 +35,14 @@ final class ConnectorExecution {
     private final AbandonableCalls calls;
     /** The plugins that supply any of its classes. */
     private final Set<Plugin> plugins = ConcurrentHashMap.newKeySet();
+
     private final Tasks tasks;
 
     private volatile ConnectorInstance instance;
     private volatile String settingsWarning = "";
     /** The resolved settings of the instance. */
     private Variables.Resolved resolved;
+
     private PausedConnectorHook pauseHook = PausedConnectorHook.NONE;
 
     /** @param host null unless a group of nodes shares the tasks */
@@ -49,7 +51,9 @@ final class ConnectorExecution {
         this.configs = configs;
         this.connector = connector;
         this.calls = new AbandonableCalls(node.settings().callLimit());
-        this.tasks = host == null ? new TaskGroup(node, configs, connector, this::use, topics::used) : new SharedTasks(node, configs, host, connector);
+        this.tasks = host == null
+                ? new TaskGroup(node, configs, connector, this::use, topics::used)
+                : new SharedTasks(node, configs, host, connector);
     }
 
     boolean uses(Plugin plugin) {
@@ -82,10 +86,12 @@ final class ConnectorExecution {
      * @param callbacks receives the instance's calls to the runtime
      * @return the number of tasks
      */
-    int start(Catalog.Entry entry, Variables.Resolved settings, ConnectorContexts.Calls callbacks) throws InterruptedException {
+    int start(Catalog.Entry entry, Variables.Resolved settings, ConnectorContexts.Calls callbacks)
+            throws InterruptedException {
         use(entry.provided());
         resolved = settings;
-        ConnectorConfig config = new ConnectorConfig(node.settings().rules().defaults().applied(settings.values()), entry.kind() == Kind.SINK);
+        ConnectorConfig config = new ConnectorConfig(
+                node.settings().rules().defaults().applied(settings.values()), entry.kind() == Kind.SINK);
         instance = ConnectorInstance.start(node, entry, config, calls, callbacks);
         List<Map<String, String>> taskConfigs = instance.taskConfigs();
         List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
@@ -100,20 +106,28 @@ final class ConnectorExecution {
         List<Map<String, String>> taskConfigs = instance.taskConfigs();
         List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
         if (!tasks.isUpToDate(instance, taskConfigs, displayConfigs)) {
-            LOG.info("connector {}: reconfiguring tasks, from {} to {} task(s)", connector, tasks.displayConfigs().size(), taskConfigs.size());
+            LOG.info(
+                    "connector {}: reconfiguring tasks, from {} to {} task(s)",
+                    connector,
+                    tasks.displayConfigs().size(),
+                    taskConfigs.size());
             tasks.start(instance, taskConfigs, displayConfigs, paused);
         }
     }
 
     /** Returns how long the values of its variables are valid, or empty if they are not reloaded. */
     OptionalLong timeToLiveMs() {
-        return instance.config().reloads() && resolved.ttlMs() < Long.MAX_VALUE ? OptionalLong.of(Math.max(MIN_TTL_MS, resolved.ttlMs())) : OptionalLong.empty();
+        return instance.config().reloads() && resolved.ttlMs() < Long.MAX_VALUE
+                ? OptionalLong.of(Math.max(MIN_TTL_MS, resolved.ttlMs()))
+                : OptionalLong.empty();
     }
 
     /** Warns only of unknown settings that resemble a known one. Others may be passed on, to a driver for example. */
     void warnAboutUnknownSettings() throws InterruptedException {
         String before = settingsWarning;
-        String misspelled = instance.unknownSettings().stream().filter(setting -> setting.meant() != null).map(UnknownSettings.Unknown::toString)
+        String misspelled = instance.unknownSettings().stream()
+                .filter(setting -> setting.meant() != null)
+                .map(UnknownSettings.Unknown::toString)
                 .collect(Collectors.joining(", "));
         settingsWarning = misspelled.isEmpty() ? "" : "its class does not define " + misspelled;
         if (!settingsWarning.isEmpty() && !settingsWarning.equals(before)) {
@@ -131,7 +145,10 @@ final class ConnectorExecution {
         try {
             configs.putTasks(connector, List.of());
         } catch (ConnectException e) {
-            LOG.warn("connector {} is stopped, but its task configurations could not be removed: {}", connector, e.getMessage());
+            LOG.warn(
+                    "connector {} is stopped, but its task configurations could not be removed: {}",
+                    connector,
+                    e.getMessage());
         }
         tasks.park(List.of());
     }

@@ -28,9 +28,16 @@ final class ConnectorHooks {
 
     /** @return empty if the connector's plugin is not installed */
     static Optional<Target> find(HostedConnector connector, Node node) {
-        Map<String, String> config = node.settings().rules().defaults().applied(node.variables().resolve(connector.config()).values());
-        return node.catalog().find(Validation.CONNECTORS, String.valueOf(config.get(ConnectorConfig.CONNECTOR_CLASS)),
-                VersionRequirement.of(config.get(ConnectorConfig.CONNECTOR_VERSION))).map(entry -> new Target(entry, config));
+        Map<String, String> config = node.settings()
+                .rules()
+                .defaults()
+                .applied(node.variables().resolve(connector.config()).values());
+        return node.catalog()
+                .find(
+                        Validation.CONNECTORS,
+                        String.valueOf(config.get(ConnectorConfig.CONNECTOR_CLASS)),
+                        VersionRequirement.of(config.get(ConnectorConfig.CONNECTOR_VERSION)))
+                .map(entry -> new Target(entry, config));
     }
 
     /**
@@ -39,7 +46,9 @@ final class ConnectorHooks {
      * @param threadName the name of the calling thread
      * @return empty if the class has no such method, or if it returned null
      */
-    static Optional<Object> call(String threadName, Provided provided, Duration timeout, String name, Map<?, ?>... arguments) throws InterruptedException {
+    static Optional<Object> call(
+            String threadName, Provided provided, Duration timeout, String name, Map<?, ?>... arguments)
+            throws InterruptedException {
         return Isolated.call(threadName, provided.loader(), timeout, () -> {
             Connector instance = provided.instantiate(Connector.class);
             Class<?>[] types = new Class<?>[arguments.length];
@@ -53,7 +62,9 @@ final class ConnectorHooks {
             try {
                 return Optional.ofNullable(method.invoke(instance, (Object[]) arguments));
             } catch (InvocationTargetException e) {
-                throw e.getCause() instanceof RuntimeException cause ? cause : new ConnectException(name + " failed: " + e.getCause(), e.getCause());
+                throw e.getCause() instanceof RuntimeException cause
+                        ? cause
+                        : new ConnectException(name + " failed: " + e.getCause(), e.getCause());
             }
         });
     }

@@ -25,7 +25,9 @@ public final class Copies {
     }
 
     public List<String> names() {
-        return herder.names().stream().filter(name -> herder.find(name).isPresent() && CopyDefaults.isCopy(herder.config(name))).toList();
+        return herder.names().stream()
+                .filter(name -> herder.find(name).isPresent() && CopyDefaults.isCopy(herder.config(name)))
+                .toList();
     }
 
     /** @return problems, warnings and tables; changes nothing */
@@ -40,7 +42,10 @@ public final class Copies {
         }
         Map<?, ?> result = check(name, settings);
         if (result.get("problems") instanceof List<?> problems && !problems.isEmpty()) {
-            throw new HttpError(400, "copy " + name + " was not created:" + problems.stream().map(problem -> "\n  " + problem).collect(Collectors.joining()));
+            throw new HttpError(
+                    400,
+                    "copy " + name + " was not created:"
+                            + problems.stream().map(problem -> "\n  " + problem).collect(Collectors.joining()));
         }
         herder.put(name, config(name, settings), TargetState.STARTED, false);
         return result;
@@ -50,12 +55,24 @@ public final class Copies {
     public Map<Object, Object> status(String name) throws InterruptedException {
         Map<Object, Object> status = new LinkedHashMap<>((Map<?, ?>) details.of(require(name)));
         HostedConnector.Status connector = herder.connector(name).status();
-        List<String> failures = Stream.concat(Stream.of(connector.trace()), connector.tasks().stream().filter(task -> task.state() == RunState.FAILED).map(TaskRunner.Status::trace))
-                .filter(trace -> !trace.isEmpty()).map(Traces::reason).toList();
+        List<String> failures = Stream.concat(
+                        Stream.of(connector.trace()),
+                        connector.tasks().stream()
+                                .filter(task -> task.state() == RunState.FAILED)
+                                .map(TaskRunner.Status::trace))
+                .filter(trace -> !trace.isEmpty())
+                .map(Traces::reason)
+                .toList();
         if (!failures.isEmpty()) {
             status.putAll(Map.of("state", "failed", "healthy", false, "problems", failures));
         } else if (connector.state() == RunState.PAUSED || connector.state() == RunState.STOPPED) {
-            status.putAll(Map.of("state", "paused", "healthy", false, "problems", List.of("the copy's connector is paused or stopped; run millrace connector resume " + name)));
+            status.putAll(Map.of(
+                    "state",
+                    "paused",
+                    "healthy",
+                    false,
+                    "problems",
+                    List.of("the copy's connector is paused or stopped; run millrace connector resume " + name)));
         }
         return status;
     }
@@ -90,11 +107,17 @@ public final class Copies {
 
     private Map<?, ?> call(String method, Map<String, String> config) throws InterruptedException {
         Node node = herder.node();
-        Catalog.Entry entry = node.catalog().find(Validation.CONNECTORS, CopyDefaults.CONNECTOR_CLASS, VersionRequirement.of(null))
+        Catalog.Entry entry = node.catalog()
+                .find(Validation.CONNECTORS, CopyDefaults.CONNECTOR_CLASS, VersionRequirement.of(null))
                 .orElseThrow(() -> new HttpError(409, "copies need the plugin cdc; install it"));
         try {
-            Map<String, String> resolved = node.settings().rules().defaults().applied(node.variables().resolve(config).values());
-            return (Map<?, ?>) ConnectorHooks.call(method, entry.provided(), node.settings().callLimit(), method, resolved).orElseThrow();
+            Map<String, String> resolved = node.settings()
+                    .rules()
+                    .defaults()
+                    .applied(node.variables().resolve(config).values());
+            return (Map<?, ?>) ConnectorHooks.call(
+                            method, entry.provided(), node.settings().callLimit(), method, resolved)
+                    .orElseThrow();
         } catch (ConfigException e) {
             throw new HttpError(400, e.getMessage());
         }

@@ -35,9 +35,11 @@ final class HostedTask {
     private final Set<Plugin> plugins = ConcurrentHashMap.newKeySet();
     /** Written before the runner. */
     private volatile boolean sink;
+
     private volatile TaskRunner runner;
     /** The status while there is no runner. */
     private volatile TaskRunner.Status pendingStatus;
+
     private volatile boolean stopping;
     private volatile boolean terminated;
     private boolean paused;
@@ -52,7 +54,8 @@ final class HostedTask {
     }
 
     private TaskRunner.Status status(RunState state, String trace) {
-        return new TaskRunner.Status(id, state, System.currentTimeMillis(), null, trace, false, 0, 0, "", counters.snapshot());
+        return new TaskRunner.Status(
+                id, state, System.currentTimeMillis(), null, trace, false, 0, 0, "", counters.snapshot());
     }
 
     TaskId id() {
@@ -122,21 +125,39 @@ final class HostedTask {
      */
     void republishStatusIfStale() {
         TaskRunner.Status current = status();
-        node.statuses().told(id.connector(), id.task()).filter(last -> !node.workerId().equals(last.worker()) || !last.state().equals(current.state().name()))
+        node.statuses()
+                .told(id.connector(), id.task())
+                .filter(last -> !node.workerId().equals(last.worker())
+                        || !last.state().equals(current.state().name()))
                 .ifPresent(_ -> publishStatus(current));
     }
 
     private void publishStatus(TaskRunner.Status status) {
-        node.statuses().task(id.connector(), id.task(), status.state().name(), status.state() == RunState.FAILED ? status.trace() : "", status.version());
+        node.statuses()
+                .task(
+                        id.connector(),
+                        id.task(),
+                        status.state().name(),
+                        status.state() == RunState.FAILED ? status.trace() : "",
+                        status.version());
     }
 
     private void createRunner(Stored connector) {
-        Map<String, String> values = node.settings().rules().defaults().applied(node.variables().resolve(connector.config()).values());
+        Map<String, String> values = node.settings()
+                .rules()
+                .defaults()
+                .applied(node.variables().resolve(connector.config()).values());
         String className = String.valueOf(values.get(ConnectorConfig.CONNECTOR_CLASS));
-        Optional<Catalog.Entry> entry = node.catalog().find(Validation.CONNECTORS, className, VersionRequirement.of(values.get(ConnectorConfig.CONNECTOR_VERSION)));
+        Optional<Catalog.Entry> entry = node.catalog()
+                .find(
+                        Validation.CONNECTORS,
+                        className,
+                        VersionRequirement.of(values.get(ConnectorConfig.CONNECTOR_VERSION)));
         if (entry.isEmpty()) {
             // The plugin may still be starting.
-            transitionTo(RunState.UNASSIGNED, "waiting for the plugin of " + className + "; install it, or correct connector.class");
+            transitionTo(
+                    RunState.UNASSIGNED,
+                    "waiting for the plugin of " + className + "; install it, or correct connector.class");
             return;
         }
         Provided provided = entry.get().provided();
@@ -145,10 +166,22 @@ final class HostedTask {
         node.settings().rules().overrides().check(config.values());
         use(provided);
         Map<String, String> taskConfig = node.variables().resolve(settings).values();
-        TaskSetup setup = new TaskSetup(id, config, taskConfig, provided.besides(String.valueOf(taskConfig.get(TASK_CLASS))), provided.loader(), node.catalog().at(provided.plugin()),
-                node.clients(), node.admin(), node.offsets(), counters, this::use, topic -> node.statuses().uses(id.connector(), id.task(), topic),
+        TaskSetup setup = new TaskSetup(
+                id,
+                config,
+                taskConfig,
+                provided.besides(String.valueOf(taskConfig.get(TASK_CLASS))),
+                provided.loader(),
+                node.catalog().at(provided.plugin()),
+                node.clients(),
+                node.admin(),
+                node.offsets(),
+                counters,
+                this::use,
+                topic -> node.statuses().uses(id.connector(), id.task(), topic),
                 node.taskOptions(config, !sink && config.transactionBoundary().equals("connector")));
-        TaskRunner created = new TaskRunner(setup, sink, false, node.settings().restarts(), node.settings().stopLimit(), this::publishStatus);
+        TaskRunner created = new TaskRunner(
+                setup, sink, false, node.settings().restarts(), node.settings().stopLimit(), this::publishStatus);
         created.start();
         runner = created;
     }

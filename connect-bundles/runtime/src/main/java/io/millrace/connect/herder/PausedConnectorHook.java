@@ -27,13 +27,21 @@ record PausedConnectorHook(Provided provided, AutoCloseable handle) {
             Optional<ConnectorHooks.Target> target = ConnectorHooks.find(connector, node);
             if (target.isPresent()) {
                 Provided provided = target.get().entry().provided();
-                Optional<Object> result = ConnectorHooks.call("pause-hook-" + connector.name(), provided, TIMEOUT, "connectorRests", target.get().config());
+                Optional<Object> result = ConnectorHooks.call(
+                        "pause-hook-" + connector.name(),
+                        provided,
+                        TIMEOUT,
+                        "connectorRests",
+                        target.get().config());
                 if (result.isPresent() && result.get() instanceof AutoCloseable closeable) {
                     return new PausedConnectorHook(provided, closeable);
                 }
             }
         } catch (RuntimeException e) {
-            LOG.warn("connector {} is paused or stopped, and monitoring of its external resources failed to start: {}", connector.name(), Traces.brief(e));
+            LOG.warn(
+                    "connector {} is paused or stopped, and monitoring of its external resources failed to start: {}",
+                    connector.name(),
+                    Traces.brief(e));
         }
         return NONE;
     }

@@ -94,12 +94,18 @@ public final class SharedPlugins implements PluginHost {
         long healthySince = -1;
         while (true) {
             long now = System.currentTimeMillis();
-            List<TaskRunner.Status> tasks = moved.stream().flatMap(id -> host.status(id.connector(), id.task()).stream()).toList();
-            Optional<TaskRunner.Status> failed = tasks.stream().filter(task -> task.state() == RunState.FAILED || task.restarts() > 0).findFirst();
+            List<TaskRunner.Status> tasks = moved.stream()
+                    .flatMap(id -> host.status(id.connector(), id.task()).stream())
+                    .toList();
+            Optional<TaskRunner.Status> failed = tasks.stream()
+                    .filter(task -> task.state() == RunState.FAILED || task.restarts() > 0)
+                    .findFirst();
             if (failed.isPresent()) {
-                return Optional.of("task " + failed.get().id() + " failed: " + Traces.reason(failed.get().trace()));
+                return Optional.of("task " + failed.get().id() + " failed: "
+                        + Traces.reason(failed.get().trace()));
             }
-            boolean healthy = tasks.stream().allMatch(task -> task.state() == RunState.RUNNING || task.state() == RunState.PAUSED);
+            boolean healthy = tasks.stream()
+                    .allMatch(task -> task.state() == RunState.RUNNING || task.state() == RunState.PAUSED);
             healthySince = !healthy ? -1 : healthySince < 0 ? now : healthySince;
             if (healthy && (moved.isEmpty() || now - healthySince >= observationMs)) {
                 return Optional.empty();

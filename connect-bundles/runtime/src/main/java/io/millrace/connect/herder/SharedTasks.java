@@ -17,6 +17,7 @@ final class SharedTasks implements Tasks {
 
     /** Bounds the wait, because a dead node never reports that its tasks have stopped. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+
     private static final long POLL_INTERVAL_MS = 20;
     private static final TaskCounters.Snapshot UNKNOWN = new TaskCounters().snapshot();
 
@@ -41,14 +42,38 @@ final class SharedTasks implements Tasks {
 
     @Override
     public List<TaskRunner.Status> statuses() {
-        return IntStream.range(0, displayConfigs().size()).mapToObj(this::status).toList();
+        return IntStream.range(0, displayConfigs().size())
+                .mapToObj(this::status)
+                .toList();
     }
 
     private TaskRunner.Status status(int number) {
-        return host.status(connector, number).orElseGet(() -> node.statuses().told(connector, number)
-                .map(published -> new TaskRunner.Status(new TaskId(connector, number), RunState.of(published.state()), System.currentTimeMillis(), published.version(), published.trace(),
-                        true, 0, published.state().equals("FAILED") ? System.currentTimeMillis() : 0, "", UNKNOWN, published.worker()))
-                .orElseGet(() -> new TaskRunner.Status(new TaskId(connector, number), RunState.UNASSIGNED, System.currentTimeMillis(), null, "", false, 0, 0, "", UNKNOWN)));
+        return host.status(connector, number)
+                .orElseGet(() -> node.statuses()
+                        .told(connector, number)
+                        .map(published -> new TaskRunner.Status(
+                                new TaskId(connector, number),
+                                RunState.of(published.state()),
+                                System.currentTimeMillis(),
+                                published.version(),
+                                published.trace(),
+                                true,
+                                0,
+                                published.state().equals("FAILED") ? System.currentTimeMillis() : 0,
+                                "",
+                                UNKNOWN,
+                                published.worker()))
+                        .orElseGet(() -> new TaskRunner.Status(
+                                new TaskId(connector, number),
+                                RunState.UNASSIGNED,
+                                System.currentTimeMillis(),
+                                null,
+                                "",
+                                false,
+                                0,
+                                0,
+                                "",
+                                UNKNOWN)));
     }
 
     @Override
@@ -58,7 +83,9 @@ final class SharedTasks implements Tasks {
 
     @Override
     public List<TaskId> knownIds() {
-        return IntStream.range(0, Math.max(displayConfigs().size(), host.highestTaskNumber(connector) + 1)).mapToObj(number -> new TaskId(connector, number)).toList();
+        return IntStream.range(0, Math.max(displayConfigs().size(), host.highestTaskNumber(connector) + 1))
+                .mapToObj(number -> new TaskId(connector, number))
+                .toList();
     }
 
     @Override
@@ -67,12 +94,18 @@ final class SharedTasks implements Tasks {
     }
 
     @Override
-    public boolean isUpToDate(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings) {
+    public boolean isUpToDate(
+            ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings) {
         return !forceRecreate && configs.isCurrent(connector) && displaySettings.equals(displayConfigs());
     }
 
     @Override
-    public void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings, boolean paused) throws InterruptedException {
+    public void start(
+            ConnectorInstance instance,
+            List<Map<String, String>> settings,
+            List<Map<String, String>> displaySettings,
+            boolean paused)
+            throws InterruptedException {
         // Throws if the connector requires something that is not available.
         instance.taskOptions();
         configs.putTasksAnew(connector, displaySettings);
@@ -106,7 +139,9 @@ final class SharedTasks implements Tasks {
     public void stop() throws InterruptedException {
         host.requestReconcile();
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
-        while (!configs.wanted().containsKey(connector) && (host.has(connector) || node.statuses().anyRuns(connector)) && System.nanoTime() < deadline) {
+        while (!configs.wanted().containsKey(connector)
+                && (host.has(connector) || node.statuses().anyRuns(connector))
+                && System.nanoTime() < deadline) {
             Thread.sleep(POLL_INTERVAL_MS);
         }
     }

@@ -43,11 +43,14 @@ public final class TaskHost implements AutoCloseable {
     private final SharedWork work;
     /** Known restart requests by {@code CONNECTOR/NUMBER}; null on a single node. Only for the reconciler thread. */
     private Map<String, byte[]> restarts;
+
     private final Map<Part, HostedTask> tasks = new ConcurrentHashMap<>();
     private final Map<TaskId, TaskCounters> counters = new ConcurrentHashMap<>();
     private final Semaphore changes = new Semaphore(1);
-    private final Thread reconciler = Thread.ofPlatform().daemon().name("connect-tasks").unstarted(this::run);
-    private final Thread configReader = Thread.ofPlatform().daemon().name("connect-config-reader").unstarted(this::readConfigs);
+    private final Thread reconciler =
+            Thread.ofPlatform().daemon().name("connect-tasks").unstarted(this::run);
+    private final Thread configReader =
+            Thread.ofPlatform().daemon().name("connect-config-reader").unstarted(this::readConfigs);
     private volatile boolean closing;
 
     /** @param cluster the cluster whose nodes share the tasks through {@code work} */
@@ -109,7 +112,8 @@ public final class TaskHost implements AutoCloseable {
         Map<String, TaskSet> sets = configs.wanted();
         work.plan(parts(sets));
         Set<Part> assigned = new HashSet<>(work.own());
-        assigned.removeIf(part -> !sets.containsKey(part.work()) || sets.get(part.work()).version() != part.version());
+        assigned.removeIf(
+                part -> !sets.containsKey(part.work()) || sets.get(part.work()).version() != part.version());
         Set<String> restarted = newRestartRequests();
         Set<TaskId> before = ids();
         tasks.forEach((part, task) -> {
@@ -119,7 +123,8 @@ public final class TaskHost implements AutoCloseable {
         });
         tasks.values().removeIf(HostedTask::hasStopped);
         for (Part part : assigned) {
-            HostedTask task = tasks.computeIfAbsent(part, _ -> createTask(part, sets.get(part.work()).settings().get(part.number())));
+            HostedTask task = tasks.computeIfAbsent(
+                    part, _ -> createTask(part, sets.get(part.work()).settings().get(part.number())));
             if (!task.isStopping()) {
                 configs.find(part.work()).ifPresent(task::applyTargetState);
                 task.republishStatusIfStale();
@@ -134,7 +139,10 @@ public final class TaskHost implements AutoCloseable {
     }
 
     private Set<TaskId> ids() {
-        return tasks.values().stream().filter(task -> !task.isStopping()).map(HostedTask::id).collect(Collectors.toSet());
+        return tasks.values().stream()
+                .filter(task -> !task.isStopping())
+                .map(HostedTask::id)
+                .collect(Collectors.toSet());
     }
 
     private static Set<Part> parts(Map<String, TaskSet> sets) {
@@ -180,31 +188,49 @@ public final class TaskHost implements AutoCloseable {
 
     /** Returns the runners ordered by task number. */
     List<TaskRunner> runners(String connector) {
-        return tasks.entrySet().stream().filter(entry -> entry.getKey().work().equals(connector) && entry.getValue().runner() != null)
-                .sorted(Comparator.comparingInt(entry -> entry.getKey().number())).map(entry -> entry.getValue().runner()).toList();
+        return tasks.entrySet().stream()
+                .filter(entry -> entry.getKey().work().equals(connector)
+                        && entry.getValue().runner() != null)
+                .sorted(Comparator.comparingInt(entry -> entry.getKey().number()))
+                .map(entry -> entry.getValue().runner())
+                .toList();
     }
 
     /** Returns empty if the task is not on this node. */
     Optional<TaskRunner.Status> status(String connector, int number) {
-        return tasks.entrySet().stream().filter(entry -> entry.getKey().work().equals(connector) && entry.getKey().number() == number && !entry.getValue().isStopping())
-                .findAny().map(entry -> entry.getValue().status());
+        return tasks.entrySet().stream()
+                .filter(entry -> entry.getKey().work().equals(connector)
+                        && entry.getKey().number() == number
+                        && !entry.getValue().isStopping())
+                .findAny()
+                .map(entry -> entry.getValue().status());
     }
 
     /** Returns the highest task number of the connector that this process has run, or -1. */
     int highestTaskNumber(String connector) {
-        return counters.keySet().stream().filter(id -> id.connector().equals(connector)).mapToInt(TaskId::task).max().orElse(-1);
+        return counters.keySet().stream()
+                .filter(id -> id.connector().equals(connector))
+                .mapToInt(TaskId::task)
+                .max()
+                .orElse(-1);
     }
 
     /** Restarts the task on whichever node runs it. */
     void restart(String connector, int number) {
         if (!stopLocally(connector, number) && cluster.isShared()) {
-            cluster.put(RESTARTS, key(connector, number), Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.US_ASCII));
+            cluster.put(
+                    RESTARTS,
+                    key(connector, number),
+                    Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.US_ASCII));
         }
     }
 
     private synchronized boolean stopLocally(String connector, int number) {
-        List<HostedTask> found = tasks.entrySet().stream().filter(entry -> entry.getKey().work().equals(connector) && entry.getKey().number() == number)
-                .map(Map.Entry::getValue).toList();
+        List<HostedTask> found = tasks.entrySet().stream()
+                .filter(entry -> entry.getKey().work().equals(connector)
+                        && entry.getKey().number() == number)
+                .map(Map.Entry::getValue)
+                .toList();
         found.forEach(task -> task.stopAsync(this::requestReconcile));
         return !found.isEmpty();
     }
@@ -219,13 +245,15 @@ public final class TaskHost implements AutoCloseable {
 
     private Set<TaskId> stop(Predicate<HostedTask> filter) throws InterruptedException {
         Map<TaskId, Thread> stopping = new HashMap<>();
-        tasks.values().stream().filter(filter).forEach(task -> stopping.put(task.id(), Thread.ofVirtual().start(() -> {
-            try {
-                task.stop();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        })));
+        tasks.values().stream()
+                .filter(filter)
+                .forEach(task -> stopping.put(task.id(), Thread.ofVirtual().start(() -> {
+                    try {
+                        task.stop();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                })));
         for (Thread thread : stopping.values()) {
             thread.join();
         }

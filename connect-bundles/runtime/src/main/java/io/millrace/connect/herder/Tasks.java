@@ -27,10 +27,16 @@ interface Tasks {
      *
      * @param displaySettings the settings with unresolved variables
      */
-    boolean isUpToDate(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings);
+    boolean isUpToDate(
+            ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings);
 
     /** Stores the task configurations and replaces the running tasks. */
-    void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings, boolean paused) throws InterruptedException;
+    void start(
+            ConnectorInstance instance,
+            List<Map<String, String>> settings,
+            List<Map<String, String>> displaySettings,
+            boolean paused)
+            throws InterruptedException;
 
     /** Makes the next start recreate the tasks even if nothing has changed. */
     void invalidate();

@@ -38,7 +38,9 @@ final class Conversion implements AutoCloseable {
 
     /** Records that are not converted by then get a timeout error. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private final Converter converter;
     private final JsonConverter plain = new JsonConverter();
@@ -46,7 +48,9 @@ final class Conversion implements AutoCloseable {
 
     private Conversion(Converter converter, boolean isKey) {
         this.converter = converter;
-        plain.configure(Map.of("schemas.enable", false, "decimal.format", "NUMERIC", "replace.null.with.default", false), isKey);
+        plain.configure(
+                Map.of("schemas.enable", false, "decimal.format", "NUMERIC", "replace.null.with.default", false),
+                isKey);
         withSchema.configure(Map.of("schemas.enable", true, "replace.null.with.default", false), isKey);
     }
 
@@ -60,7 +64,10 @@ final class Conversion implements AutoCloseable {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         List<Reading> readings = new ArrayList<>();
         for (Content content : contents) {
-            readings.add(System.nanoTime() > deadline ? new Reading(null, "the conversion timed out before this record") : read(topic, content));
+            readings.add(
+                    System.nanoTime() > deadline
+                            ? new Reading(null, "the conversion timed out before this record")
+                            : read(topic, content));
         }
         return readings;
     }
@@ -69,7 +76,8 @@ final class Conversion implements AutoCloseable {
         try {
             SchemaAndValue data = converter.toConnectData(topic, headers(content), content.bytes());
             // Converters that return no schema may return Avro's own string class.
-            Object value = data.schema() == null && data.value() instanceof CharSequence text ? text.toString() : data.value();
+            Object value =
+                    data.schema() == null && data.value() instanceof CharSequence text ? text.toString() : data.value();
             return new Reading(plain.fromConnectData(topic, data.schema(), value), "");
         } catch (RuntimeException | LinkageError e) {
             return new Reading(null, reason(e));
@@ -100,9 +108,11 @@ final class Conversion implements AutoCloseable {
             Content template = includesSchema(input) && !hasField(example, topic, "payload") ? null : example;
             if (template == null && !(input.has("schema") && input.has("payload"))) {
                 throw new IllegalArgumentException("no record of " + topic
-                        + " has a schema that can be reused; write {\"schema\": ..., \"payload\": ...}, the format of Kafka's JsonConverter");
+                        + " has a schema that can be reused; write {\"schema\": ..., \"payload\": ...}, the"
+                        + " format of Kafka's JsonConverter");
             }
-            SchemaAndValue data = withSchema.toConnectData(topic, template == null ? json : wrapInEnvelope(topic, input, template));
+            SchemaAndValue data =
+                    withSchema.toConnectData(topic, template == null ? json : wrapInEnvelope(topic, input, template));
             if (template != null) {
                 compare(input, JSON.readTree(plain.fromConnectData(topic, data.schema(), data.value())), "");
             }
@@ -112,7 +122,8 @@ final class Conversion implements AutoCloseable {
             headers.forEach(header -> added.put(header.key(), header.value()));
             return new Content(bytes, added);
         } catch (IOException e) {
-            throw new IllegalArgumentException("invalid JSON: " + e.getMessage().lines().findFirst().orElse(""));
+            throw new IllegalArgumentException(
+                    "invalid JSON: " + e.getMessage().lines().findFirst().orElse(""));
         } catch (RuntimeException | LinkageError e) {
             throw new IllegalArgumentException(reason(e));
         }
@@ -123,14 +134,19 @@ final class Conversion implements AutoCloseable {
     }
 
     private boolean hasField(Content record, String topic, String field) {
-        Schema schema = record == null ? null : converter.toConnectData(topic, headers(record), record.bytes()).schema();
+        Schema schema = record == null
+                ? null
+                : converter
+                        .toConnectData(topic, headers(record), record.bytes())
+                        .schema();
         return schema != null && schema.type() == Schema.Type.STRUCT && schema.field(field) != null;
     }
 
     private byte[] wrapInEnvelope(String topic, JsonNode input, Content template) throws IOException {
         SchemaAndValue old = converter.toConnectData(topic, headers(template), template.bytes());
         if (old.schema() == null) {
-            return JSON.writeValueAsBytes(JSON.createObjectNode().putNull("schema").set("payload", input));
+            return JSON.writeValueAsBytes(
+                    JSON.createObjectNode().putNull("schema").set("payload", input));
         }
         ObjectNode envelope = JSON.createObjectNode().set("schema", withSchema.asJsonSchema(old.schema()));
         return JSON.writeValueAsBytes(envelope.set("payload", fitToSchema(old.schema(), input, "")));
@@ -144,7 +160,8 @@ final class Conversion implements AutoCloseable {
         if (Decimal.LOGICAL_NAME.equals(schema.name()) && input.isNumber()) {
             int scale = Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD));
             if (input.decimalValue().stripTrailingZeros().scale() > scale) {
-                throw new IllegalArgumentException(name(path) + " allows at most " + scale + " decimal places, but is " + input);
+                throw new IllegalArgumentException(
+                        name(path) + " allows at most " + scale + " decimal places, but is " + input);
             }
             return DecimalNode.valueOf(input.decimalValue().setScale(scale));
         } else if (schema.type() == Schema.Type.ARRAY && input.isArray()) {
@@ -158,8 +175,9 @@ final class Conversion implements AutoCloseable {
         for (Map.Entry<String, JsonNode> item : input.properties()) {
             Field field = schema.field(item.getKey());
             if (field == null) {
-                throw new IllegalArgumentException("the schema has no field " + path + item.getKey() + "; its fields are "
-                        + schema.fields().stream().map(Field::name).collect(Collectors.joining(", ")));
+                throw new IllegalArgumentException(
+                        "the schema has no field " + path + item.getKey() + "; its fields are "
+                                + schema.fields().stream().map(Field::name).collect(Collectors.joining(", ")));
             }
             fields.set(item.getKey(), fitToSchema(field.schema(), item.getValue(), path + item.getKey() + "."));
         }
@@ -179,23 +197,28 @@ final class Conversion implements AutoCloseable {
     /** Rejects values that the conversion changed: Kafka's converter turns a string in a numeric field into 0. */
     private static void compare(JsonNode input, JsonNode converted, String path) {
         if (input.isObject() && converted.isObject()) {
-            input.properties().forEach(field -> compare(field.getValue(), converted.path(field.getKey()), path + field.getKey() + "."));
+            input.properties()
+                    .forEach(field ->
+                            compare(field.getValue(), converted.path(field.getKey()), path + field.getKey() + "."));
         } else if (input.isArray() && converted.isArray() && input.size() == converted.size()) {
             for (int i = 0; i < input.size(); i++) {
                 compare(input.get(i), converted.get(i), path + i + ".");
             }
         } else if (!(input.isNumber() && converted.isNumber() ? isSame(input, converted) : input.equals(converted))) {
-            throw new IllegalArgumentException(name(path) + " cannot be " + input + "; the schema would convert it to " + converted);
+            throw new IllegalArgumentException(
+                    name(path) + " cannot be " + input + "; the schema would convert it to " + converted);
         }
     }
 
     /** Tolerates rounding, because a float may have fewer digits than the input. */
     private static boolean isSame(JsonNode input, JsonNode converted) {
-        return input.decimalValue().compareTo(converted.decimalValue()) == 0 || converted.isFloatingPointNumber() && input.floatValue() == converted.floatValue();
+        return input.decimalValue().compareTo(converted.decimalValue()) == 0
+                || converted.isFloatingPointNumber() && input.floatValue() == converted.floatValue();
     }
 
     private static Headers headers(Content content) {
-        return new RecordHeaders(content.headers().entrySet().stream().<Header>map(header -> new RecordHeader(header.getKey(), header.getValue()))
+        return new RecordHeaders(content.headers().entrySet().stream()
+                .<Header>map(header -> new RecordHeader(header.getKey(), header.getValue()))
                 .toList());
     }
 
@@ -210,7 +233,9 @@ final class Conversion implements AutoCloseable {
     }
 
     private static String text(Throwable failure) {
-        return failure.getMessage() == null || failure instanceof Error ? failure.toString() : failure.getMessage().lines().findFirst().orElse("").strip();
+        return failure.getMessage() == null || failure instanceof Error
+                ? failure.toString()
+                : failure.getMessage().lines().findFirst().orElse("").strip();
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class PluginConverters implements RecordConverters {
 
     /** An unresponsive schema registry must not block a page for long. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
     private static final Set<Kind> CONVERTERS = EnumSet.of(Kind.CONVERTER);
 
     private final Catalog catalog;
@@ -40,7 +41,11 @@ public final class PluginConverters implements RecordConverters {
      * @param connectors configurations by connector name, with unresolved variables
      * @param topics     the topics that a connector has used
      */
-    public PluginConverters(Catalog catalog, Variables variables, NodeDefaults defaults, Supplier<Map<String, Map<String, String>>> connectors,
+    public PluginConverters(
+            Catalog catalog,
+            Variables variables,
+            NodeDefaults defaults,
+            Supplier<Map<String, Map<String, String>>> connectors,
             Function<String, Set<String>> topics) {
         this.catalog = catalog;
         this.variables = variables;
@@ -51,20 +56,30 @@ public final class PluginConverters implements RecordConverters {
 
     @Override
     public List<String> names() {
-        return catalog.entries(CONVERTERS).stream().map(Catalog.Entry::name).distinct().sorted().toList();
+        return catalog.entries(CONVERTERS).stream()
+                .map(Catalog.Entry::name)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     @Override
     public Optional<Choice> used(String topic, Part part) {
-        Stream<Choice> fromConnectors = connectors.get().entrySet().stream().filter(connector -> uses(connector.getKey(), connector.getValue(), topic))
+        Stream<Choice> fromConnectors = connectors.get().entrySet().stream()
+                .filter(connector -> uses(connector.getKey(), connector.getValue(), topic))
                 .flatMap(connector -> choice(connector.getValue(), part, "connector " + connector.getKey()).stream());
-        return Stream.concat(fromConnectors, choice(Map.of(), part, "the node").stream()).filter(this::isFromPlugin).findFirst();
+        return Stream.concat(fromConnectors, choice(Map.of(), part, "the node").stream())
+                .filter(this::isFromPlugin)
+                .findFirst();
     }
 
     private boolean uses(String connector, Map<String, String> config, String topic) {
         String pattern = config.getOrDefault(ConnectorConfig.TOPICS_REGEX, "");
         return topics.apply(connector).contains(topic)
-                || List.of(config.getOrDefault(ConnectorConfig.TOPICS, "").strip().split("\\s*,\\s*")).contains(topic)
+                || List.of(config.getOrDefault(ConnectorConfig.TOPICS, "")
+                                .strip()
+                                .split("\\s*,\\s*"))
+                        .contains(topic)
                 || !pattern.isBlank() && Pattern.matches(pattern, topic);
     }
 
@@ -89,28 +104,40 @@ public final class PluginConverters implements RecordConverters {
     }
 
     private Optional<Provided> find(Choice choice) {
-        return catalog.find(CONVERTERS, choice.name(), VersionRequirement.of(choice.settings().get(ConnectorConfig.PLUGIN_VERSION))).map(Catalog.Entry::provided);
+        return catalog.find(
+                        CONVERTERS,
+                        choice.name(),
+                        VersionRequirement.of(choice.settings().get(ConnectorConfig.PLUGIN_VERSION)))
+                .map(Catalog.Entry::provided);
     }
 
     /** Reuses the settings of any other use of the converter, because they include the schema registry's URL. */
     @Override
     public Choice named(String name, Part part) {
         Part other = part == Part.KEY ? Part.VALUE : Part.KEY;
-        String className = find(new Choice(name, Map.of(), "")).map(Provided::className).orElse(name);
-        return Stream.of(part, other).flatMap(each -> Stream.concat(
-                connectors.get().entrySet().stream().flatMap(connector -> choice(connector.getValue(), each, "connector " + connector.getKey()).stream()),
-                choice(Map.of(), each, "the node").stream()))
-                .filter(choice -> isFromPlugin(choice) && find(choice).orElseThrow().className().equals(className))
-                .findFirst().orElse(new Choice(name, Map.of(), ""));
+        String className =
+                find(new Choice(name, Map.of(), "")).map(Provided::className).orElse(name);
+        return Stream.of(part, other)
+                .flatMap(each -> Stream.concat(
+                        connectors.get().entrySet().stream()
+                                .flatMap(connector ->
+                                        choice(connector.getValue(), each, "connector " + connector.getKey()).stream()),
+                        choice(Map.of(), each, "the node").stream()))
+                .filter(choice -> isFromPlugin(choice)
+                        && find(choice).orElseThrow().className().equals(className))
+                .findFirst()
+                .orElse(new Choice(name, Map.of(), ""));
     }
 
     @Override
-    public List<Reading> read(String topic, Part part, Choice converter, List<Content> contents) throws InterruptedException {
+    public List<Reading> read(String topic, Part part, Choice converter, List<Content> contents)
+            throws InterruptedException {
         return withConversion(converter, part, conversion -> conversion.read(topic, contents));
     }
 
     @Override
-    public List<Writing> write(String topic, Part part, Choice converter, List<byte[]> json, Content template) throws InterruptedException {
+    public List<Writing> write(String topic, Part part, Choice converter, List<byte[]> json, Content template)
+            throws InterruptedException {
         return withConversion(converter, part, conversion -> conversion.write(topic, json, template));
     }
 
@@ -138,6 +165,8 @@ public final class PluginConverters implements RecordConverters {
     }
 
     private Provided provided(Choice converter) {
-        return find(converter).orElseThrow(() -> new IllegalArgumentException("converter " + converter.name() + " was not found; install its plugin or correct the name"));
+        return find(converter)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "converter " + converter.name() + " was not found; install its plugin or correct the name"));
     }
 }

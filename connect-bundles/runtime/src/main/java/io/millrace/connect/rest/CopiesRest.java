@@ -15,7 +15,6 @@ import java.util.Set;
 /** {@code /copies}: database copies. Verification and cutover run in the background and report in the status. */
 final class CopiesRest {
 
-
     private final Copies copies;
 
     CopiesRest(Herder herder) {
@@ -38,7 +37,17 @@ final class CopiesRest {
             try {
                 all.add(copies.status(name));
             } catch (HttpError e) {
-                all.add(Json.object("name", name, "state", "failed", "healthy", false, "problems", List.of(e.getMessage()), "tables", List.of()));
+                all.add(Json.object(
+                        "name",
+                        name,
+                        "state",
+                        "failed",
+                        "healthy",
+                        false,
+                        "problems",
+                        List.of(e.getMessage()),
+                        "tables",
+                        List.of()));
             }
         }
         return Json.answer(200, all);
@@ -47,17 +56,28 @@ final class CopiesRest {
     private HttpAnswer create(HttpCall call) throws IOException, InterruptedException {
         JsonNode body = Json.body(call.body(), Set.of("name", "config", "check_only"));
         JsonNode checkOnly = body.path("check_only");
-        if (!call.query().isEmpty() || !body.path("name").isTextual() || !body.path("config").isObject() || !(checkOnly.isMissingNode() || checkOnly.isBoolean())) {
-            throw new HttpError(400, "send no parameters, and a body of the form {\"name\": \"...\", \"config\": {\"source\": \"...\", \"target\": \"...\"}, \"check_only\": false}");
+        if (!call.query().isEmpty()
+                || !body.path("name").isTextual()
+                || !body.path("config").isObject()
+                || !(checkOnly.isMissingNode() || checkOnly.isBoolean())) {
+            throw new HttpError(
+                    400,
+                    "send no parameters, and a body of the form {\"name\": \"...\", \"config\": {\"source\": \"...\","
+                            + " \"target\": \"...\"}, \"check_only\": false}");
         }
         String name = body.get("name").asText();
         Map<String, String> settings = Json.strings(body.get("config"));
-        return checkOnly.asBoolean() ? Json.answer(200, copies.check(name, settings)) : Json.answer(201, copies.create(name, settings));
+        return checkOnly.asBoolean()
+                ? Json.answer(200, copies.check(name, settings))
+                : Json.answer(201, copies.create(name, settings));
     }
 
     private HttpAnswer start(HttpCall call, String name, String operation) throws IOException, InterruptedException {
         if (!call.query().isEmpty()) {
-            throw new HttpError(400, operation + " takes no parameters: " + String.join(", ", call.query().keySet()));
+            throw new HttpError(
+                    400,
+                    operation + " takes no parameters: "
+                            + String.join(", ", call.query().keySet()));
         }
         if (Routes.hasBody(call)) {
             Json.body(call.body(), Set.of());

@@ -33,7 +33,9 @@ final class DetailsRest {
     private static Map<String, Object> signalFromQuery(HttpCall call) {
         Map<String, Object> signal = new LinkedHashMap<>();
         Map<String, Object> data = new LinkedHashMap<>();
-        call.query().forEach((name, values) -> (name.equals("type") ? signal : data).put(name, values.size() == 1 ? values.getFirst() : values));
+        call.query()
+                .forEach((name, values) -> (name.equals("type") ? signal : data)
+                        .put(name, values.size() == 1 ? values.getFirst() : values));
         signal.put("data", data);
         return signal;
     }

@@ -33,6 +33,7 @@ final class UnassignedPartitionCheck implements AutoCloseable {
     private final Set<TopicPartition> unassigned = new HashSet<>();
     /** Both are null unless the other tasks' assignments are being fetched. */
     private Admin admin;
+
     private KafkaFuture<ConsumerGroupDescription> group;
     private boolean done;
 
@@ -49,7 +50,10 @@ final class UnassignedPartitionCheck implements AutoCloseable {
             if (group == null) {
                 describeGroup(consumer);
             } else if (group.isDone()) {
-                group.get().members().forEach(member -> unassigned.removeAll(member.assignment().topicPartitions()));
+                group.get()
+                        .members()
+                        .forEach(member ->
+                                unassigned.removeAll(member.assignment().topicPartitions()));
                 // In any other state a rebalance is already in progress.
                 if (!unassigned.isEmpty() && group.get().groupState() == GroupState.STABLE) {
                     consumer.enforceRebalance("some partitions are not assigned to any task");
@@ -67,7 +71,8 @@ final class UnassignedPartitionCheck implements AutoCloseable {
 
     private void describeGroup(Consumer<byte[], byte[]> consumer) {
         for (String topic : consumer.subscription()) {
-            consumer.partitionsFor(topic, METADATA_TIMEOUT).forEach(partition -> unassigned.add(new TopicPartition(topic, partition.partition())));
+            consumer.partitionsFor(topic, METADATA_TIMEOUT)
+                    .forEach(partition -> unassigned.add(new TopicPartition(topic, partition.partition())));
         }
         unassigned.removeAll(consumer.assignment());
         done = unassigned.isEmpty();

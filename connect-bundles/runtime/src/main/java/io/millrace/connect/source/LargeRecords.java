@@ -29,6 +29,7 @@ final class LargeRecords {
     private static final String TOPIC_LIMIT = "max.message.bytes";
     /** Leaves room below the default limit for the batch's and the record's own fields. */
     private static final int LARGE_RECORD_THRESHOLD = 1_000_000;
+
     private static final int TIMEOUT_SECONDS = 30;
 
     private final TaskSetup setup;
@@ -49,13 +50,18 @@ final class LargeRecords {
         } catch (NoSuchMethodException | NoClassDefFoundError _) {
             return 0;
         } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new ConnectException(task.getName() + " does not report its maximum record size; the method must be: public static int largestRecordBytes()", e);
+            throw new ConnectException(
+                    task.getName()
+                            + " does not report its maximum record size; the method must be: public static int"
+                            + " largestRecordBytes()",
+                    e);
         }
     }
 
     /** Returns the settings to raise when a record was rejected as too large. */
     static String advice(String topic) {
-        return "; raise producer.override.max.request.size and producer.override.buffer.memory of the connector, and " + TOPIC_LIMIT + " of topic " + topic;
+        return "; raise producer.override.max.request.size and producer.override.buffer.memory of the connector, and "
+                + TOPIC_LIMIT + " of topic " + topic;
     }
 
     static boolean isLarge(ProducerRecord<byte[], byte[]> record) {
@@ -80,16 +86,33 @@ final class LargeRecords {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, record.topic());
         try {
             setup.asAdmin(admin -> {
-                ConfigEntry current = admin.describeConfigs(List.of(topic)).all().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).get(topic).get(TOPIC_LIMIT);
+                ConfigEntry current = admin.describeConfigs(List.of(topic))
+                        .all()
+                        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .get(topic)
+                        .get(TOPIC_LIMIT);
                 if (current != null && current.isDefault()) {
-                    AlterConfigOp raise = new AlterConfigOp(new ConfigEntry(TOPIC_LIMIT, Integer.toString(limit)), AlterConfigOp.OpType.SET);
-                    admin.incrementalAlterConfigs(Map.of(topic, List.of(raise))).all().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-                    LOG.info("task {}: set {}={} on topic {} for a large record", setup.id(), TOPIC_LIMIT, limit, record.topic());
+                    AlterConfigOp raise = new AlterConfigOp(
+                            new ConfigEntry(TOPIC_LIMIT, Integer.toString(limit)), AlterConfigOp.OpType.SET);
+                    admin.incrementalAlterConfigs(Map.of(topic, List.of(raise)))
+                            .all()
+                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                    LOG.info(
+                            "task {}: set {}={} on topic {} for a large record",
+                            setup.id(),
+                            TOPIC_LIMIT,
+                            limit,
+                            record.topic());
                 }
                 return null;
             });
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("task {}: cannot raise {} of topic {} for a large record: {}", setup.id(), TOPIC_LIMIT, record.topic(), e.toString());
+            LOG.warn(
+                    "task {}: cannot raise {} of topic {} for a large record: {}",
+                    setup.id(),
+                    TOPIC_LIMIT,
+                    record.topic(),
+                    e.toString());
         }
     }
 }

@@ -12,6 +12,7 @@ final class ProducerDefaults {
      * high-throughput tasks ask for them.
      */
     private static final String BATCH_SIZE = "producerBatchSize";
+
     private static final int LINGER_MS = 5;
 
     private ProducerDefaults() {}
@@ -29,12 +30,16 @@ final class ProducerDefaults {
 
     private static Map<String, Object> batching(Class<?> task) {
         try {
-            return Map.of("linger.ms", LINGER_MS, "batch.size", (Integer) task.getMethod(BATCH_SIZE).invoke(null));
+            return Map.of("linger.ms", LINGER_MS, "batch.size", (Integer)
+                    task.getMethod(BATCH_SIZE).invoke(null));
         } catch (NoSuchMethodException | NoClassDefFoundError _) {
             // NoClassDefFoundError occurs if any public method refers to a missing optional dependency of the plugin.
             return Map.of("linger.ms", LINGER_MS);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new ConnectException(task.getName() + " does not report its batch size; the method must be: public static int " + BATCH_SIZE + "()", e);
+            throw new ConnectException(
+                    task.getName() + " does not report its batch size; the method must be: public static int "
+                            + BATCH_SIZE + "()",
+                    e);
         }
     }
 }

@@ -50,13 +50,16 @@ final class InternalTopicCreator {
             Thread.currentThread().interrupt();
             throw new ConnectException("interrupted while creating " + topic, e);
         } catch (TimeoutException e) {
-            throw new ConnectException(topic + " was not created within " + TIMEOUT_SECONDS + " s; check the broker's health", e);
+            throw new ConnectException(
+                    topic + " was not created within " + TIMEOUT_SECONDS + " s; check the broker's health", e);
         }
     }
 
     private int create() throws InterruptedException, TimeoutException {
         try {
-            get(admin.createTopics(List.of(new NewTopic(topic.name(), topic.partitions(), topic.replicas()).configs(Map.of(POLICY, COMPACT)))).all());
+            get(admin.createTopics(List.of(new NewTopic(topic.name(), topic.partitions(), topic.replicas())
+                            .configs(Map.of(POLICY, COMPACT))))
+                    .all());
             if (topic.isExternal()) {
                 // Checks the ACLs. If the broker does not know the topic yet, readers and writers report them later.
                 find();
@@ -68,9 +71,12 @@ final class InternalTopicCreator {
                     return topic.isExternal() ? findAfterRace() : topic.partitions();
                 }
                 case AuthorizationException _ -> throw missingPermission("CREATE");
-                case InvalidReplicationFactorException invalid when topic.isExternal() -> throw new UnsuitableTopicException(topic + " cannot be created with replication factor "
-                        + topic.replicas() + ": " + invalid.getMessage() + "; set " + topic.setting().replace(".topic", ".replication.factor")
-                        + " to at most the number of brokers");
+                case InvalidReplicationFactorException invalid
+                when topic.isExternal() ->
+                    throw new UnsuitableTopicException(topic + " cannot be created with replication factor "
+                            + topic.replicas() + ": " + invalid.getMessage() + "; set "
+                            + topic.setting().replace(".topic", ".replication.factor")
+                            + " to at most the number of brokers");
                 default -> throw new ConnectException(topic + " cannot be created: " + e.getCause(), e.getCause());
             }
         }
@@ -80,21 +86,28 @@ final class InternalTopicCreator {
     private int findBuiltIn() throws InterruptedException, TimeoutException {
         Set<String> existing;
         try {
-            existing = get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+            existing = get(
+                    admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         } catch (ExecutionException e) {
             throw new ConnectException(topic + " cannot be looked up: " + e.getCause(), e.getCause());
         }
         if (InternalTopics.BUILT_IN.isLost(topic, existing)) {
-            throw new UnsuitableTopicException(topic + " has been deleted, including the connector state stored in it; restore the data directory, or continue without"
-                    + " that state: millrace topic create " + topic.name() + " --partitions 1 --set " + POLICY + "=" + COMPACT);
+            throw new UnsuitableTopicException(topic
+                    + " has been deleted, including the connector state stored in it; restore the data directory, or"
+                    + " continue without that state: millrace"
+                    + " topic"
+                    + " create"
+                    + " " + topic.name() + " --partitions 1 --set " + POLICY + "="
+                    + COMPACT);
         }
         if (!existing.contains(topic.name())) {
             return 0;
         }
         String policy = policy();
         if (!policy.equals(COMPACT)) {
-            throw new UnsuitableTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state of connectors; set " + POLICY + "="
-                    + COMPACT + " with kafka-configs or in the web console");
+            throw new UnsuitableTopicException(topic + " has " + POLICY + "=" + policy
+                    + ", so retention would delete the state of connectors; set " + POLICY + "=" + COMPACT
+                    + " with kafka-configs or in the web console");
         }
         return topic.partitions();
     }
@@ -111,8 +124,10 @@ final class InternalTopicCreator {
     private int find() throws InterruptedException, TimeoutException {
         int partitions;
         try {
-            TopicDescription found = get(admin.describeTopics(List.of(topic.name()), new DescribeTopicsOptions().includeAuthorizedOperations(true))
-                    .topicNameValues().get(topic.name()));
+            TopicDescription found = get(admin.describeTopics(
+                            List.of(topic.name()), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .topicNameValues()
+                    .get(topic.name()));
             checkPermissions(found.authorizedOperations());
             partitions = found.partitions().size();
         } catch (ExecutionException e) {
@@ -126,11 +141,14 @@ final class InternalTopicCreator {
         }
         String policy = policy();
         if (!policy.equals(COMPACT)) {
-            throw new UnsuitableTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state stored in it; "
-                    + "if this is the right topic, set " + POLICY + "=" + COMPACT + " with kafka-configs, otherwise configure another topic");
+            throw new UnsuitableTopicException(topic + " has " + POLICY + "=" + policy
+                    + ", so retention would delete the state stored in it; " + "if this is the right topic, set "
+                    + POLICY + "=" + COMPACT + " with kafka-configs, otherwise configure another topic");
         }
         if (topic.partitions() == 1 && partitions > 1) {
-            throw new UnsuitableTopicException(topic + " has " + partitions + " partitions but must have exactly one, because its records are ordered; configure another topic");
+            throw new UnsuitableTopicException(topic + " has " + partitions
+                    + " partitions but must have exactly one, because its records are ordered; configure"
+                    + " another topic");
         }
         return partitions;
     }
@@ -138,7 +156,9 @@ final class InternalTopicCreator {
     /** @param allowed the authorized operations; null or without DESCRIBE if the cluster does not report them */
     private void checkPermissions(Set<AclOperation> allowed) {
         if (allowed != null && allowed.contains(AclOperation.DESCRIBE)) {
-            String missing = Stream.of(AclOperation.READ, AclOperation.WRITE).filter(operation -> !allowed.contains(operation)).map(AclOperation::name)
+            String missing = Stream.of(AclOperation.READ, AclOperation.WRITE)
+                    .filter(operation -> !allowed.contains(operation))
+                    .map(AclOperation::name)
                     .collect(Collectors.joining(" and "));
             if (!missing.isEmpty()) {
                 throw missingPermission(missing);
@@ -149,7 +169,10 @@ final class InternalTopicCreator {
     private String policy() throws InterruptedException, TimeoutException {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
         try {
-            ConfigEntry policy = get(admin.describeConfigs(List.of(resource)).values().get(resource)).get(POLICY);
+            ConfigEntry policy = get(admin.describeConfigs(List.of(resource))
+                            .values()
+                            .get(resource))
+                    .get(POLICY);
             return policy == null ? COMPACT : policy.value();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof UnsupportedVersionException) {
@@ -161,7 +184,8 @@ final class InternalTopicCreator {
     }
 
     private UnsuitableTopicException missingPermission(String operation) {
-        return new UnsuitableTopicException("this node's Kafka user lacks the permission " + operation + " on " + topic + "; add it with kafka-acls");
+        return new UnsuitableTopicException("this node's Kafka user lacks the permission " + operation + " on " + topic
+                + "; add it with kafka-acls");
     }
 
     private static <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {

@@ -15,19 +15,27 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 public record InternalTopics(InternalTopic configs, InternalTopic offsets, InternalTopic statuses, String group) {
 
     /** The topics on the built-in broker. */
-    public static final InternalTopics BUILT_IN = new InternalTopics(InternalTopic.builtIn("connect-configs"), InternalTopic.builtIn("connect-offsets"),
-            InternalTopic.builtIn("connect-status"), "connect");
+    public static final InternalTopics BUILT_IN = new InternalTopics(
+            InternalTopic.builtIn("connect-configs"),
+            InternalTopic.builtIn("connect-offsets"),
+            InternalTopic.builtIn("connect-status"),
+            "connect");
 
     /** Whether a missing topic once existed. Topics are created in order, so a later one proves that it did. */
     boolean isLost(InternalTopic topic, Set<String> existing) {
         return !existing.contains(topic.name())
-                && Stream.of(configs, offsets, statuses).dropWhile(other -> !other.equals(topic)).map(InternalTopic::name).anyMatch(existing::contains);
+                && Stream.of(configs, offsets, statuses)
+                        .dropWhile(other -> !other.equals(topic))
+                        .map(InternalTopic::name)
+                        .anyMatch(existing::contains);
     }
 
     /** Returns the record that stores an offset, to be sent by the task's producer. */
     public ProducerRecord<byte[], byte[]> offset(String connector, Map<String, ?> partition, Map<String, ?> offset) {
         List<Object> key = List.of(connector, partition);
         // Kafka Connect looks up an offset by its key's bytes, with the fields in the order of the connector's map.
-        return offsets.record(offsets.isExternal() ? PlainJson.writeAsGiven(key) : PlainJson.write(key), offset == null ? null : PlainJson.write(offset));
+        return offsets.record(
+                offsets.isExternal() ? PlainJson.writeAsGiven(key) : PlainJson.write(key),
+                offset == null ? null : PlainJson.write(offset));
     }
 }

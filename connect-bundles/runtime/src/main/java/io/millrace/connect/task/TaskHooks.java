@@ -43,10 +43,13 @@ public final class TaskHooks {
     }
 
     public void offerPlugins() {
-        Function<Predicate<ClassLoader>, ClassLoader> finder = filter -> setup.catalog().plugin(filter).map(plugin -> {
-            setup.uses().accept(new Provided(plugin, setup.taskClass().getName()));
-            return plugin.classLoader();
-        }).orElse(null);
+        Function<Predicate<ClassLoader>, ClassLoader> finder = filter -> setup.catalog()
+                .plugin(filter)
+                .map(plugin -> {
+                    setup.uses().accept(new Provided(plugin, setup.taskClass().getName()));
+                    return plugin.classLoader();
+                })
+                .orElse(null);
         call(method("usePlugins", Function.class), finder);
     }
 
@@ -60,10 +63,14 @@ public final class TaskHooks {
             return;
         }
         lastRefreshNanos = System.nanoTime();
-        List<String> current = call(warnings) instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
+        List<String> current = call(warnings) instanceof List<?> list
+                ? list.stream().map(String::valueOf).toList()
+                : List.of();
         List<String> previous = setup.counters().warnings();
         if (!current.equals(previous)) {
-            current.stream().filter(warning -> !previous.contains(warning)).forEach(warning -> LOG.warn("task {}: {}", setup.id(), warning));
+            current.stream()
+                    .filter(warning -> !previous.contains(warning))
+                    .forEach(warning -> LOG.warn("task {}: {}", setup.id(), warning));
             setup.counters().warnings(current);
         }
     }
@@ -81,7 +88,10 @@ public final class TaskHooks {
         try {
             return method == null ? null : method.invoke(task, arguments);
         } catch (ReflectiveOperationException e) {
-            throw new ConnectException(task.getClass().getName() + "." + method.getName() + " failed: " + (e.getCause() == null ? e : e.getCause()), e);
+            throw new ConnectException(
+                    task.getClass().getName() + "." + method.getName() + " failed: "
+                            + (e.getCause() == null ? e : e.getCause()),
+                    e);
         }
     }
 }

@@ -18,11 +18,14 @@ class MissingPermissionTest {
 
     @Test
     void theMessageNamesTheOperationAndTheResource() {
-        assertThat(message(new TransactionalIdAuthorizationException("Transactional Id authorization failed."), false)).contains("lacks the permission WRITE on transactional id shop-in-0;");
+        assertThat(message(new TransactionalIdAuthorizationException("Transactional Id authorization failed."), false))
+                .contains("lacks the permission WRITE on transactional id shop-in-0;");
         TopicAuthorizationException topics = new TopicAuthorizationException(Set.of("lines"));
-        assertThat(message(new ConnectException("not sent", topics), false)).contains("lacks the permission WRITE on topic lines;");
+        assertThat(message(new ConnectException("not sent", topics), false))
+                .contains("lacks the permission WRITE on topic lines;");
         assertThat(message(topics, true)).contains("lacks the permission READ on topic lines;");
-        assertThat(message(GroupAuthorizationException.forGroupId("connect-out"), true)).contains("lacks the permission READ on group connect-out;");
+        assertThat(message(GroupAuthorizationException.forGroupId("connect-out"), true))
+                .contains("lacks the permission READ on group connect-out;");
     }
 
     @Test

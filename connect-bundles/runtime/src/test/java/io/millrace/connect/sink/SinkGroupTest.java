@@ -11,7 +11,10 @@ class SinkGroupTest {
 
     @Test
     void anyConnectorNameYieldsValidGroupInstanceIds() {
-        List<String> names = Stream.of("orders-0", "my orders-0", "my_orders-0", "Bücher-0", "<i>-0", "n".repeat(300) + "-0").map(SinkGroup::instance).toList();
+        List<String> names = Stream.of(
+                        "orders-0", "my orders-0", "my_orders-0", "Bücher-0", "<i>-0", "n".repeat(300) + "-0")
+                .map(SinkGroup::instance)
+                .toList();
         assertThat(names).doesNotHaveDuplicates().allSatisfy(JoinGroupRequest::validateGroupInstanceId);
         assertThat(names.getFirst()).isEqualTo("orders-0");
     }

@@ -28,7 +28,8 @@ class ProducerDefaultsTest {
 
     @Test
     void aWrongSignatureIsReportedWithTheCorrectOne() {
-        assertThatThrownBy(() -> ProducerDefaults.of(MistakenTask.class)).hasMessageContainingAll("Mistaken", "public static int producerBatchSize()");
+        assertThatThrownBy(() -> ProducerDefaults.of(MistakenTask.class))
+                .hasMessageContainingAll("Mistaken", "public static int producerBatchSize()");
     }
 
     public static final class LargeRecordTask {

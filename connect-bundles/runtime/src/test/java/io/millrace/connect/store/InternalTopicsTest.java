@@ -12,20 +12,27 @@ class InternalTopicsTest {
     @Test
     void theBrokerProtectsExactlyTheTopicsThatTheRuntimeUses() {
         assertThat(PlatformTopics.BUILT_IN)
-                .containsExactlyInAnyOrder(BUILT_IN.configs().name(), BUILT_IN.offsets().name(), BUILT_IN.statuses().name());
+                .containsExactlyInAnyOrder(
+                        BUILT_IN.configs().name(),
+                        BUILT_IN.offsets().name(),
+                        BUILT_IN.statuses().name());
     }
 
     @Test
     void aMissingTopicIsLostIfALaterOneExists() {
-        assertThat(BUILT_IN.isLost(BUILT_IN.configs(), Set.of("connect-offsets", "connect-status"))).isTrue();
-        assertThat(BUILT_IN.isLost(BUILT_IN.offsets(), Set.of("connect-configs", "connect-status"))).isTrue();
+        assertThat(BUILT_IN.isLost(BUILT_IN.configs(), Set.of("connect-offsets", "connect-status")))
+                .isTrue();
+        assertThat(BUILT_IN.isLost(BUILT_IN.offsets(), Set.of("connect-configs", "connect-status")))
+                .isTrue();
         assertThat(BUILT_IN.isLost(BUILT_IN.configs(), PlatformTopics.BUILT_IN)).isFalse();
     }
 
     @Test
     void aFirstStartThatWasInterruptedHasLostNothing() {
         assertThat(BUILT_IN.isLost(BUILT_IN.configs(), Set.of("orders"))).isFalse();
-        assertThat(BUILT_IN.isLost(BUILT_IN.offsets(), Set.of("connect-configs"))).isFalse();
-        assertThat(BUILT_IN.isLost(BUILT_IN.statuses(), Set.of("connect-configs", "connect-offsets"))).isFalse();
+        assertThat(BUILT_IN.isLost(BUILT_IN.offsets(), Set.of("connect-configs")))
+                .isFalse();
+        assertThat(BUILT_IN.isLost(BUILT_IN.statuses(), Set.of("connect-configs", "connect-offsets")))
+                .isFalse();
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.cli;
 
 import io.millrace.cli.acl.AclChange;
+import io.millrace.cli.acl.AclFormatter;
 import io.millrace.cli.acl.AclNames;
 import io.millrace.cli.acl.AclResources;
-import io.millrace.cli.acl.AclFormatter;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -23,7 +23,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace acl}, through Kafka's admin API. */
-@Command(name = "acl", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "List, grant and revoke ACLs.")
+@Command(
+        name = "acl",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "List, grant and revoke ACLs.")
 final class Acls implements Runnable {
 
     @CommandLine.Spec
@@ -34,20 +38,49 @@ final class Acls implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", sortOptions = false, mixinStandardHelpOptions = true, description = "List ACLs, optionally filtered by principal or resource.")
-    int list(@Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user name, or TYPE:NAME.") List<String> parameters,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Alternative to the positional parameter. Repeatable.") List<String> options,
-            @Mixin AclResources resources, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
-        List<String> principals = parseOrFail("list", () -> Stream.of(parameters, options).flatMap(Stream::ofNullable).flatMap(List::stream).map(AclNames::principal).toList());
+    @Command(
+            name = "list",
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            description = "List ACLs, optionally filtered by principal or resource.")
+    int list(
+            @Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user name, or TYPE:NAME.")
+                    List<String> parameters,
+            @Option(
+                            names = "--principal",
+                            paramLabel = "PRINCIPAL",
+                            description = "Alternative to the positional parameter. Repeatable.")
+                    List<String> options,
+            @Mixin AclResources resources,
+            @Mixin KafkaTarget target,
+            @Mixin Output output)
+            throws IOException, InterruptedException {
+        List<String> principals = parseOrFail(
+                "list",
+                () -> Stream.of(parameters, options)
+                        .flatMap(Stream::ofNullable)
+                        .flatMap(List::stream)
+                        .map(AclNames::principal)
+                        .toList());
         List<ResourcePatternFilter> filters = parseOrFail("list", resources::filters);
         try (Admin admin = target.admin()) {
-            return print(output, describeAll(admin).stream().filter(acl -> principals.isEmpty() || principals.contains(acl.entry().principal()))
-                    .filter(acl -> filters.stream().anyMatch(filter -> filter.matches(acl.pattern()))).toList());
+            return print(
+                    output,
+                    describeAll(admin).stream()
+                            .filter(acl -> principals.isEmpty()
+                                    || principals.contains(acl.entry().principal()))
+                            .filter(acl -> filters.stream().anyMatch(filter -> filter.matches(acl.pattern())))
+                            .toList());
         }
     }
 
-    @Command(name = "grant", sortOptions = false, mixinStandardHelpOptions = true, description = "Add ACLs and print them.")
-    int grant(@Mixin AclChange change, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
+    @Command(
+            name = "grant",
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            description = "Add ACLs and print them.")
+    int grant(@Mixin AclChange change, @Mixin KafkaTarget target, @Mixin Output output)
+            throws IOException, InterruptedException {
         Collection<AclBinding> acls = parseOrFail("grant", change::toGrant);
         try (Admin admin = target.admin()) {
             create(admin, acls);
@@ -55,23 +88,40 @@ final class Acls implements Runnable {
         }
     }
 
-    @Command(name = "revoke", sortOptions = false, mixinStandardHelpOptions = true,
-            description = "Delete ACLs and print them. Without --operation, deletes all of the principal's ACLs on the resource. Fails if no ACL matches.")
-    int revoke(@Mixin AclChange change, @Option(names = "--all", description = "Revoke the principal's ACLs on all resources.") boolean all,
+    @Command(
+            name = "revoke",
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            description = "Delete ACLs and print them. Without --operation, deletes all of the principal's ACLs on the"
+                    + " resource. Fails if no ACL matches.")
+    int revoke(
+            @Mixin AclChange change,
+            @Option(names = "--all", description = "Revoke the principal's ACLs on all resources.") boolean all,
             @Option(names = "--dry-run", description = "Only print what would be deleted.") boolean dryRun,
             @Option(names = "--force", description = "Warn instead of failing if no ACL matches.") boolean lenient,
-            @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
+            @Mixin KafkaTarget target,
+            @Mixin Output output)
+            throws IOException, InterruptedException {
         parseOrFail("revoke", () -> change.toRevoke(List.of(), all));
         try (Admin admin = target.admin()) {
             List<AclBinding> acls = change.toRevoke(describeAll(admin), all);
             if (acls.isEmpty()) {
-                String message = "no ACL matches, so nothing was revoked; 'millrace acl list' shows the ACLs; specify a prefix or * exactly as it was granted";
+                String message =
+                        "no ACL matches, so nothing was revoked; 'millrace acl list' shows the ACLs; specify a prefix"
+                                + " or * exactly as it was granted";
                 if (!lenient) {
                     throw new IOException(message);
                 }
                 System.err.println("warning: " + message);
             }
-            return print(output, dryRun || acls.isEmpty() ? acls : await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all()));
+            return print(
+                    output,
+                    dryRun || acls.isEmpty()
+                            ? acls
+                            : await(admin.deleteAcls(acls.stream()
+                                            .map(AclBinding::toFilter)
+                                            .toList())
+                                    .all()));
         }
     }
 
@@ -88,10 +138,16 @@ final class Acls implements Runnable {
             return KafkaResults.await(future);
         } catch (IOException e) {
             if (e.getCause() instanceof SecurityDisabledException) {
-                throw new IOException("the cluster has no authorizer, so it has no ACLs and allows all operations; run 'millrace secure' to enable ACLs", e.getCause());
+                throw new IOException(
+                        "the cluster has no authorizer, so it has no ACLs and allows all operations; run 'millrace"
+                                + " secure' to enable ACLs",
+                        e.getCause());
             }
             if (e.getCause() instanceof ClusterAuthorizationException) {
-                throw new IOException("not authorized: listing ACLs requires the Describe permission on the cluster, and changing them requires Alter", e.getCause());
+                throw new IOException(
+                        "not authorized: listing ACLs requires the Describe permission on the cluster, and changing"
+                                + " them requires Alter",
+                        e.getCause());
             }
             throw e;
         }
@@ -106,6 +162,7 @@ final class Acls implements Runnable {
     }
 
     private static int print(Output output, Collection<AclBinding> acls) {
-        return output.printTable(AclFormatter.rows(acls), "principal", "permission", "operation", "resource", "name", "pattern", "host");
+        return output.printTable(
+                AclFormatter.rows(acls), "principal", "permission", "operation", "resource", "name", "pattern", "host");
     }
 }

@@ -28,12 +28,17 @@ record Address(String host, int port) {
 
     /** Replaces a wildcard host, which a client cannot connect to. Returns other addresses unchanged. */
     Address replaceWildcard(String replacement) {
-        return host.equals("0.0.0.0") || host.equals("::") || host.equals("*") || host.equals("0:0:0:0:0:0:0:0") ? new Address(replacement, port) : this;
+        return host.equals("0.0.0.0") || host.equals("::") || host.equals("*") || host.equals("0:0:0:0:0:0:0:0")
+                ? new Address(replacement, port)
+                : this;
     }
 
     /** Checks the text only, without a DNS lookup. */
     boolean isLoopback() {
-        return host.equalsIgnoreCase("localhost") || host.matches("127(\\.\\d+){3}") || host.equals("::1") || host.equals("0:0:0:0:0:0:0:1");
+        return host.equalsIgnoreCase("localhost")
+                || host.matches("127(\\.\\d+){3}")
+                || host.equals("::1")
+                || host.equals("0:0:0:0:0:0:0:1");
     }
 
     /** Tries a TCP connection. Blocks for at most a few seconds. */

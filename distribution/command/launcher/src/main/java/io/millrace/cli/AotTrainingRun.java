@@ -13,10 +13,25 @@ import picocli.CommandLine.Option;
 @Command(name = "rehearse", hidden = true)
 final class AotTrainingRun implements Callable<Integer> {
 
-    private static final List<String> COMMANDS = List.of("topic create rehearsal --partitions 2 --set retention.ms=1000", "produce rehearsal -k key -H a=b value",
-            "produce rehearsal -K : key:value", "topic list", "topic list --json", "topic describe rehearsal", "consume rehearsal --json", "consume rehearsal --last 1",
-            "consume rehearsal --from 1h --format %k:%v", "group reset rehearsal --to end --topic rehearsal", "group list", "group describe rehearsal",
-            "connector list", "connector types", "job list", "plugin list", "status", "topic delete rehearsal");
+    private static final List<String> COMMANDS = List.of(
+            "topic create rehearsal --partitions 2 --set retention.ms=1000",
+            "produce rehearsal -k key -H a=b value",
+            "produce rehearsal -K : key:value",
+            "topic list",
+            "topic list --json",
+            "topic describe rehearsal",
+            "consume rehearsal --json",
+            "consume rehearsal --last 1",
+            "consume rehearsal --from 1h --format %k:%v",
+            "group reset rehearsal --to end --topic rehearsal",
+            "group list",
+            "group describe rehearsal",
+            "connector list",
+            "connector types",
+            "job list",
+            "plugin list",
+            "status",
+            "topic delete rehearsal");
 
     @Option(names = "--data", required = true)
     private String data;

@@ -3,7 +3,10 @@ package io.millrace.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-@Command(name = "cluster", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
+@Command(
+        name = "cluster",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
         subcommands = {ClusterElect.class, ClusterRecover.class},
         description = "Recover offline partitions, or a cluster that has lost its quorum.")
 final class ClusterCommand implements Runnable {

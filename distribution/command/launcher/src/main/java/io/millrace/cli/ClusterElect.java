@@ -23,9 +23,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** An unclean leader election, through Kafka's admin API. */
-@Command(name = "elect", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Run an unclean leader election: the live replica with the longest log becomes the leader of each offline partition.",
-            "Acknowledged records that are missing on that replica are lost. Without --unclean, only lists the offline partitions."})
+@Command(
+        name = "elect",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description = {
+            "Run an unclean leader election: the live replica with the longest log becomes the leader of each offline"
+                    + " partition.",
+            "Acknowledged records that are missing on that replica are lost. Without --unclean, only lists the offline"
+                    + " partitions."
+        })
 final class ClusterElect implements Callable<Integer> {
 
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Only these topics (default: all).")
@@ -53,14 +60,17 @@ final class ClusterElect implements Callable<Integer> {
                 System.err.println("nothing was changed; add --unclean to elect leaders and accept possible data loss");
                 return 0;
             }
-            Map<TopicPartition, Optional<Throwable>> results =
-                    KafkaResults.await(admin.electLeaders(ElectionType.UNCLEAN, offline).partitions());
+            Map<TopicPartition, Optional<Throwable>> results = KafkaResults.await(
+                    admin.electLeaders(ElectionType.UNCLEAN, offline).partitions());
             boolean allElected = true;
             for (TopicPartition partition : offline) {
                 Optional<Throwable> failure =
                         results.get(partition).filter(cause -> !(cause instanceof ElectionNotNeededException));
                 allElected &= failure.isEmpty();
-                report(partition, failure.isEmpty(), failure.map(ClusterElect::reason).orElse("has a leader"));
+                report(
+                        partition,
+                        failure.isEmpty(),
+                        failure.map(ClusterElect::reason).orElse("has a leader"));
             }
             return allElected ? 0 : 1;
         }
@@ -73,21 +83,28 @@ final class ClusterElect implements Callable<Integer> {
     }
 
     private void report(TopicPartition partition, boolean elected, String text) {
-        output.printResult(partition + " " + text, row("topic", partition.topic(), "partition", partition.partition(), "elected", elected));
+        output.printResult(
+                partition + " " + text,
+                row("topic", partition.topic(), "partition", partition.partition(), "elected", elected));
     }
 
     private Set<TopicPartition> offline(Admin admin) throws IOException, InterruptedException {
-        Set<String> existing = KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        Set<String> existing = KafkaResults.await(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         for (String topic : topics) {
             if (!existing.contains(topic)) {
                 throw KafkaResults.notFound("topic", topic, existing);
             }
         }
         Set<TopicPartition> offline = new LinkedHashSet<>();
-        KafkaResults.await(admin.describeTopics(topics.isEmpty() ? existing : Set.copyOf(topics)).allTopicNames()).values().stream()
+        KafkaResults.await(admin.describeTopics(topics.isEmpty() ? existing : Set.copyOf(topics))
+                        .allTopicNames())
+                .values()
+                .stream()
                 .sorted(Comparator.comparing(TopicDescription::name))
                 .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> partition.leader() == null || partition.leader().id() < 0)
+                        .filter(partition ->
+                                partition.leader() == null || partition.leader().id() < 0)
                         .forEach(partition -> offline.add(new TopicPartition(topic.name(), partition.partition()))));
         return offline;
     }

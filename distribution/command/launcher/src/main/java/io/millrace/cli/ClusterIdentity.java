@@ -15,7 +15,9 @@ import org.apache.kafka.clients.admin.Admin;
  */
 final class ClusterIdentity {
 
-    static final String ADVICE = "run the command on the server, forward its Kafka port to the same local port, or set advertised.listen on the server to an address that this host can reach";
+    static final String ADVICE =
+            "run the command on the server, forward its Kafka port to the same local port, or set advertised.listen on"
+                    + " the server to an address that this host can reach";
 
     private ClusterIdentity() {}
 
@@ -25,8 +27,9 @@ final class ClusterIdentity {
             // The admin client sends this to an advertised address, like all later requests.
             String actual = KafkaResults.await(admin.describeCluster().clusterId());
             if (!expected.equals(actual)) {
-                throw new IOException(url + " belongs to cluster " + expected + ", but from this host " + settings.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
-                        + " connects to cluster " + actual + ", so nothing was done; " + ADVICE);
+                throw new IOException(url + " belongs to cluster " + expected + ", but from this host "
+                        + settings.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG) + " connects to cluster " + actual
+                        + ", so nothing was done; " + ADVICE);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -39,9 +42,13 @@ final class ClusterIdentity {
         Optional<BrokerProbe.Cluster> expected = BrokerProbe.cluster(bootstrap);
         for (Address advertised : expected.map(BrokerProbe.Cluster::brokers).orElse(List.of())) {
             boolean isBootstrap = advertised.port() == bootstrap.port() && bootstrap.isLoopback();
-            Optional<BrokerProbe.Cluster> actual = advertised.isLoopback() && !isBootstrap ? BrokerProbe.cluster(advertised) : Optional.empty();
-            if (actual.isPresent() && !actual.get().id().equals(expected.orElseThrow().id())) {
-                throw new IOException(bootstrap + " belongs to cluster " + expected.orElseThrow().id() + " and advertises " + advertised + ", which from this host connects to cluster "
+            Optional<BrokerProbe.Cluster> actual =
+                    advertised.isLoopback() && !isBootstrap ? BrokerProbe.cluster(advertised) : Optional.empty();
+            if (actual.isPresent()
+                    && !actual.get().id().equals(expected.orElseThrow().id())) {
+                throw new IOException(bootstrap + " belongs to cluster "
+                        + expected.orElseThrow().id() + " and advertises " + advertised
+                        + ", which from this host connects to cluster "
                         + actual.get().id() + ", so nothing was done; " + ADVICE);
             }
         }

@@ -6,11 +6,20 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "completion", mixinStandardHelpOptions = true, description = {"Print a shell completion script.",
-    "To enable it, run: source <(millrace completion bash). To make it permanent, add that line to ~/.bashrc or ~/.zshrc."})
+@Command(
+        name = "completion",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Print a shell completion script.",
+            "To enable it, run: source <(millrace completion bash). To make it permanent, add that line to ~/.bashrc"
+                    + " or ~/.zshrc."
+        })
 final class Completion implements Callable<Integer> {
 
-    enum Shell { bash, zsh }
+    enum Shell {
+        bash,
+        zsh
+    }
 
     @Parameters(paramLabel = "SHELL", description = "${COMPLETION-CANDIDATES}")
     // Both shells use the same script.

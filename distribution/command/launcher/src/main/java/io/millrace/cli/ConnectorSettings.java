@@ -25,7 +25,8 @@ record ConnectorSettings(Rest rest) {
         }
         Map<String, String> all = new HashMap<>(settings);
         all.put("name", name == null ? "unnamed" : name);
-        Map<?, ?> response = (Map<?, ?>) rest.sendJson("PUT", "/connector-plugins/" + Rest.encode(type) + "/config/validate", all);
+        Map<?, ?> response =
+                (Map<?, ?>) rest.sendJson("PUT", "/connector-plugins/" + Rest.encode(type) + "/config/validate", all);
         List<Map<?, ?>> values = new ArrayList<>();
         ((List<?>) response.get("configs")).forEach(entry -> values.add((Map<?, ?>) ((Map<?, ?>) entry).get("value")));
         return values;
@@ -49,16 +50,26 @@ record ConnectorSettings(Rest rest) {
      * @param known the settings that the plugin defines
      */
     static List<String> misspellings(Map<String, String> settings, Set<String> known) {
-        List<String> unused = known.stream().filter(name -> !settings.containsKey(name)).toList();
-        return settings.keySet().stream().filter(name -> !known.contains(name) && !WrongUsage.meant(name, unused).isEmpty()).sorted()
-                .map(name -> "warning: unknown connector setting " + name + WrongUsage.meant(name, unused)).toList();
+        List<String> unused =
+                known.stream().filter(name -> !settings.containsKey(name)).toList();
+        return settings.keySet().stream()
+                .filter(name ->
+                        !known.contains(name) && !WrongUsage.meant(name, unused).isEmpty())
+                .sorted()
+                .map(name -> "warning: unknown connector setting " + name + WrongUsage.meant(name, unused))
+                .toList();
     }
 
     /** Returns whether the settings are valid, and prints any errors and warnings. */
     boolean validate(String name, Map<String, String> settings, Output output) throws IOException {
         List<Map<?, ?>> results = requestValidation(name, settings);
         List<Map<String, Object>> errors = errors(results);
-        misspellings(settings, results.stream().map(value -> String.valueOf(value.get("name"))).collect(Collectors.toSet())).forEach(System.err::println);
+        misspellings(
+                        settings,
+                        results.stream()
+                                .map(value -> String.valueOf(value.get("name")))
+                                .collect(Collectors.toSet()))
+                .forEach(System.err::println);
         if (errors.isEmpty()) {
             return true;
         }
@@ -74,17 +85,26 @@ record ConnectorSettings(Rest rest) {
 
     Map<String, String> fetch(String name) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
-        ((Map<?, ?>) rest.get("/connectors/" + Rest.encode(name) + "/config")).forEach((key, value) -> settings.put(key.toString(), value == null ? null : value.toString()));
+        ((Map<?, ?>) rest.get("/connectors/" + Rest.encode(name) + "/config"))
+                .forEach((key, value) -> settings.put(key.toString(), value == null ? null : value.toString()));
         return settings;
     }
 
     /** Prints the settings as a properties file that {@code connector create} accepts. */
     static void print(Map<String, String> settings) {
-        new TreeMap<>(settings).forEach((key, value) -> System.out.println(escape(key).replace("=", "\\=").replace(":", "\\:").replace(" ", "\\ ") + "=" + escape(value)));
+        new TreeMap<>(settings)
+                .forEach((key, value) -> System.out.println(
+                        escape(key).replace("=", "\\=").replace(":", "\\:").replace(" ", "\\ ") + "=" + escape(value)));
     }
 
     private static String escape(String text) {
-        String escaped = text == null ? "" : text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t").replace("\f", "\\f");
+        String escaped = text == null
+                ? ""
+                : text.replace("\\", "\\\\")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r")
+                        .replace("\t", "\\t")
+                        .replace("\f", "\\f");
         return escaped.startsWith(" ") ? "\\" + escaped : escaped;
     }
 }

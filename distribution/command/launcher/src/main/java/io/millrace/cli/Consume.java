@@ -1,8 +1,8 @@
 package io.millrace.cli;
 
-import io.millrace.cli.record.SerdeType;
 import io.millrace.cli.record.Position;
 import io.millrace.cli.record.RecordFormatter;
+import io.millrace.cli.record.SerdeType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +13,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "consume", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Print the records of topics, from the beginning to the current end offset.",
-            "Each record is one line: the key and a tab (if it has a key), then the value. On a terminal, control characters are escaped."})
+@Command(
+        name = "consume",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description = {
+            "Print the records of topics, from the beginning to the current end offset.",
+            "Each record is one line: the key and a tab (if it has a key), then the value. On a terminal, control"
+                    + " characters are escaped."
+        })
 final class Consume implements Callable<Integer> {
 
     @CommandLine.Spec
@@ -24,44 +30,81 @@ final class Consume implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", arity = "0..*")
     private List<String> parameters;
 
-    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "Alternative to the positional parameter.")
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC",
+            description = "Alternative to the positional parameter.")
     private List<String> topicOptions;
 
-    @Option(names = {"--from", "--offset"}, paramLabel = "POSITION", defaultValue = "beginning", description = "Where to start: " + Position.FORMATS + " (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = {"--from", "--offset"},
+            paramLabel = "POSITION",
+            defaultValue = "beginning",
+            description = "Where to start: " + Position.FORMATS + " (default: ${DEFAULT-VALUE}).")
     private String from;
 
-    @Option(names = "--from-beginning", description = "The default; accepted for compatibility with kafka-console-consumer.")
+    @Option(
+            names = "--from-beginning",
+            description = "The default; accepted for compatibility with kafka-console-consumer.")
     private boolean fromBeginning;
 
-    @Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "Start at this group's committed offsets, if any, and commit the printed records. The group must have no active members.")
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description =
+                    "Start at this group's committed offsets, if any, and commit the printed records. The group must"
+                            + " have no active members.")
     private String group;
 
-    @Option(names = "--isolation-level", paramLabel = "LEVEL", description = "read_committed (default), or read_uncommitted to include open and aborted transactions.")
+    @Option(
+            names = "--isolation-level",
+            paramLabel = "LEVEL",
+            description = "read_committed (default), or read_uncommitted to include open and aborted transactions.")
     private String isolation;
 
     @Option(names = "--last", paramLabel = "N", description = "Only the last N records across all partitions.")
     private Integer last;
 
-    @Option(names = {"-f", "--follow"}, description = "Wait for new records until Ctrl-C. Also waits for topics that do not exist yet.")
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Wait for new records until Ctrl-C. Also waits for topics that do not exist yet.")
     private boolean follow;
 
-    @Option(names = {"-n", "--count", "--max-messages"}, paramLabel = "N", description = "Exit after N records.")
+    @Option(
+            names = {"-n", "--count", "--max-messages"},
+            paramLabel = "N",
+            description = "Exit after N records.")
     private Long count;
 
-    @Option(names = {"-k", "--key"}, description = "Only records with this key, in the format set by --key-as.")
+    @Option(
+            names = {"-k", "--key"},
+            description = "Only records with this key, in the format set by --key-as.")
     private String key;
 
-    @Option(names = {"-p", "--partition"}, description = "Only this partition.")
+    @Option(
+            names = {"-p", "--partition"},
+            description = "Only this partition.")
     private Integer partition;
 
-    @Option(names = "--format", paramLabel = "TEXT", description = "Output format of a record: " + RecordFormatter.PLACEHOLDERS + ".")
+    @Option(
+            names = "--format",
+            paramLabel = "TEXT",
+            description = "Output format of a record: " + RecordFormatter.PLACEHOLDERS + ".")
     private String format;
 
-    @Option(names = "--key-as", paramLabel = "TYPE", defaultValue = "text", description = "How to deserialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
-            + "converter uses the converter of the topic's connectors, such as Avro.")
+    @Option(
+            names = "--key-as",
+            paramLabel = "TYPE",
+            defaultValue = "text",
+            description = "How to deserialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
+                    + "converter uses the converter of the topic's connectors, such as Avro.")
     private SerdeType keyType;
 
-    @Option(names = "--value-as", paramLabel = "TYPE", defaultValue = "text", description = "How to deserialize values; see --key-as.")
+    @Option(
+            names = "--value-as",
+            paramLabel = "TYPE",
+            defaultValue = "text",
+            description = "How to deserialize values; see --key-as.")
     private SerdeType valueType;
 
     @Mixin
@@ -81,13 +124,15 @@ final class Consume implements Callable<Integer> {
             throw new CommandLine.ParameterException(spec.commandLine(), "--last and --from are mutually exclusive");
         }
         if (fromBeginning && (last != null || !(position instanceof Position.Beginning))) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--from-beginning cannot be combined with --from or --last");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--from-beginning cannot be combined with --from or --last");
         }
         if (group != null && last != null) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--group and --last are mutually exclusive");
         }
         if (isolation != null && !isolation.matches("read_(un)?committed")) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--isolation-level must be read_committed or read_uncommitted");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--isolation-level must be read_committed or read_uncommitted");
         }
         if (output.isJson() && format != null) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--json and --format are mutually exclusive");
@@ -96,13 +141,20 @@ final class Consume implements Callable<Integer> {
         KeyFilter keys;
         try {
             formatter = new RecordFormatter(format, keyType, valueType, Terminal.isOutputTerminal());
-            keys = new KeyFilter(key, keyType, keyType == SerdeType.CONVERTER ? new TopicConverters(target.converterNode(), true, false) : null);
+            keys = new KeyFilter(
+                    key,
+                    keyType,
+                    keyType == SerdeType.CONVERTER ? new TopicConverters(target.converterNode(), true, false) : null);
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         boolean usesConverter = keyType == SerdeType.CONVERTER || valueType == SerdeType.CONVERTER;
-        TopicConverters converters = usesConverter ? new TopicConverters(target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER) : null;
-        RecordPrinter printer = new RecordPrinter(formatter, output.isJson(), count == null ? Long.MAX_VALUE : count, converters);
+        TopicConverters converters = usesConverter
+                ? new TopicConverters(
+                        target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER)
+                : null;
+        RecordPrinter printer =
+                new RecordPrinter(formatter, output.isJson(), count == null ? Long.MAX_VALUE : count, converters);
         Map<String, Object> settings = target.settings();
         if (isolation != null) {
             settings.put("isolation.level", isolation);

@@ -52,10 +52,13 @@ record Definition(List<String> arguments, Map<String, Object> fields, Map<String
 
     private static boolean isFile(String argument) {
         String name = argument.toLowerCase(Locale.ROOT);
-        return (name.endsWith(".json") || name.endsWith(".properties")) && (name.indexOf('=') < 0 || Files.exists(Path.of(argument)));
+        return (name.endsWith(".json") || name.endsWith(".properties"))
+                && (name.indexOf('=') < 0 || Files.exists(Path.of(argument)));
     }
 
-    private static void read(Path file, Set<String> fieldNames, Map<String, Object> fields, Map<String, String> settings) throws IOException {
+    private static void read(
+            Path file, Set<String> fieldNames, Map<String, Object> fields, Map<String, String> settings)
+            throws IOException {
         TextFile text;
         try {
             text = TextFile.read(file);
@@ -92,11 +95,17 @@ record Definition(List<String> arguments, Map<String, Object> fields, Map<String
 
     /** Converts a JSON value to a setting's string value. A list becomes a comma-separated string. */
     private static String toSettingValue(Object value) {
-        return value == null ? null : value instanceof List<?> items ? items.stream().map(String::valueOf).collect(Collectors.joining(",")) : value.toString();
+        return value == null
+                ? null
+                : value instanceof List<?> items
+                        ? items.stream().map(String::valueOf).collect(Collectors.joining(","))
+                        : value.toString();
     }
 
     /** @return the positional argument at that index, or else the file's field; null if there is neither */
     String argument(int index, String field) {
-        return index < arguments.size() ? arguments.get(index) : fields.get(field) == null ? null : fields.get(field).toString();
+        return index < arguments.size()
+                ? arguments.get(index)
+                : fields.get(field) == null ? null : fields.get(field).toString();
     }
 }

@@ -16,8 +16,11 @@ import java.util.Map;
 /** Reads and writes JSON as maps, lists, strings, numbers and booleans. Data binding would take too long to load. */
 final class Json {
 
-    private static final JsonFactory FACTORY = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
-            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA).build();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+            .enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
+            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .build();
 
     private Json() {}
 
@@ -32,11 +35,15 @@ final class Json {
             JsonToken first = json.nextToken();
             Object value = first == null ? null : value(json, first);
             if (json.nextToken() != null) {
-                throw new IOException("not valid JSON at line " + json.currentTokenLocation().getLineNr() + ": unexpected content after the first value");
+                throw new IOException("not valid JSON at line "
+                        + json.currentTokenLocation().getLineNr() + ": unexpected content after the first value");
             }
             return value;
         } catch (JsonProcessingException e) {
-            throw new IOException("not valid JSON at line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage().lines().findFirst().orElse(""), e);
+            throw new IOException(
+                    "not valid JSON at line " + e.getLocation().getLineNr() + ": "
+                            + e.getOriginalMessage().lines().findFirst().orElse(""),
+                    e);
         }
     }
 

@@ -33,14 +33,19 @@ record KafkaCredentials(String user, String caFile) {
      */
     Listener probe(Address address, boolean expectsTls) throws IOException {
         for (boolean tls : List.of(expectsTls, !expectsTls)) {
-            SSLSocketFactory sockets = !tls ? null
-                    : caFile == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : RestCredentials.socketFactory(Path.of(caFile));
+            SSLSocketFactory sockets = !tls
+                    ? null
+                    : caFile == null
+                            ? (SSLSocketFactory) SSLSocketFactory.getDefault()
+                            : RestCredentials.socketFactory(Path.of(caFile));
             Optional<List<String>> offered = BrokerProbe.mechanisms(address, sockets, MECHANISMS.getFirst());
             if (offered.isPresent()) {
                 return new Listener(address, tls, offered.get());
             }
         }
-        throw new IOException(address + " does not respond like a Kafka listener; if it requires a client certificate, pass a properties file with --client-config");
+        throw new IOException(address
+                + " does not respond like a Kafka listener; if it requires a client certificate, pass a"
+                + " properties file with --client-config");
     }
 
     /** @throws IOException if the user and the CA certificate are not sufficient for that listener */
@@ -56,24 +61,39 @@ record KafkaCredentials(String user, String caFile) {
             return settings;
         }
         if (!listener.isEncrypted() && caFile != null) {
-            throw new IOException(listener.address() + " is not encrypted, but --ca is given; to authenticate without TLS, pass a properties file with --client-config");
+            throw new IOException(listener.address()
+                    + " is not encrypted, but --ca is given; to authenticate without TLS, pass a properties"
+                    + " file with --client-config");
         }
         int colon = user == null ? -1 : user.indexOf(':');
         if (colon < 1) {
-            throw new IOException(listener.address() + " requires authentication; pass --user NAME:PASSWORD, or a properties file with --client-config");
+            throw new IOException(listener.address()
+                    + " requires authentication; pass --user NAME:PASSWORD, or a properties file with --client-config");
         }
-        String mechanism = MECHANISMS.stream().filter(listener.mechanisms()::contains).filter(name -> listener.isEncrypted() || !name.equals("PLAIN")).findFirst()
-                .orElseThrow(() -> new IOException(listener.address() + " offers only " + String.join(", ", listener.mechanisms())
-                        + ", but --user requires SCRAM, or PLAIN over TLS; pass a properties file with --client-config"));
+        String mechanism = MECHANISMS.stream()
+                .filter(listener.mechanisms()::contains)
+                .filter(name -> listener.isEncrypted() || !name.equals("PLAIN"))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IOException(listener.address() + " offers only " + String.join(", ", listener.mechanisms())
+                                + ", but --user requires SCRAM, or PLAIN over TLS; pass a properties file with"
+                                + " --client-config"));
         String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
         settings.put("sasl.mechanism", mechanism);
-        settings.put("sasl.jaas.config", "org.apache.kafka.common.security." + module + " required username=" + quote(user.substring(0, colon))
-                + " password=" + quote(user.substring(colon + 1)) + ";");
+        settings.put(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security." + module + " required username=" + quote(user.substring(0, colon))
+                        + " password=" + quote(user.substring(colon + 1)) + ";");
         return settings;
     }
 
     private static String quote(String text) {
-        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r") + '"';
+        return '"'
+                + text.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r")
+                + '"';
     }
 
     /** Omits the password. */

@@ -30,9 +30,15 @@ final class KafkaResults {
             return ioException;
         }
         // A client's constructor wraps the real failure in a generic KafkaException.
-        Throwable cause = failure instanceof KafkaException && failure.getCause() instanceof KafkaException inner ? inner : failure;
+        Throwable cause = failure instanceof KafkaException && failure.getCause() instanceof KafkaException inner
+                ? inner
+                : failure;
         if (cause instanceof TimeoutException) {
-            return new IOException("request timed out (" + firstLine(cause) + "); if the cluster requires TLS or authentication, use --ca and --user, or --client-config", cause);
+            return new IOException(
+                    "request timed out (" + firstLine(cause)
+                            + "); if the cluster requires TLS or authentication, use --ca and --user, or"
+                            + " --client-config",
+                    cause);
         }
         if (cause instanceof SslAuthenticationException && cause.getCause() != null) {
             return new IOException(firstLine(cause) + ": " + firstLine(cause.getCause()), cause);
@@ -45,13 +51,17 @@ final class KafkaResults {
     }
 
     private static String firstLine(Throwable failure) {
-        return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage().lines().findFirst().orElse("");
+        return failure.getMessage() == null
+                ? failure.getClass().getSimpleName()
+                : failure.getMessage().lines().findFirst().orElse("");
     }
 
     /** @param kind the resource type, such as {@code topic} */
     static IOException notFound(String kind, String name, Collection<String> existing) {
         String nearest = NearestName.of(name, existing);
-        return new IOException(kind + " " + name + " does not exist" + (nearest != null && NearestName.distance(name, nearest) <= MAX_EDIT_DISTANCE
-                ? "; did you mean " + nearest + "?" : "; 'millrace " + kind + " list' shows the existing " + kind + "s"));
+        return new IOException(kind + " " + name + " does not exist"
+                + (nearest != null && NearestName.distance(name, nearest) <= MAX_EDIT_DISTANCE
+                        ? "; did you mean " + nearest + "?"
+                        : "; 'millrace " + kind + " list' shows the existing " + kind + "s"));
     }
 }

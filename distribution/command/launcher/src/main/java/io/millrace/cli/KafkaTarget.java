@@ -31,12 +31,18 @@ final class KafkaTarget {
     @Mixin
     private RestTarget node;
 
-    @Option(names = {"-b", "--bootstrap", "--bootstrap-server", "--broker-list"}, paramLabel = "HOST:PORT",
+    @Option(
+            names = {"-b", "--bootstrap", "--bootstrap-server", "--broker-list"},
+            paramLabel = "HOST:PORT",
             description = "Connect to any Kafka cluster instead: a comma-separated list of brokers.")
     private String bootstrap;
 
-    @Option(names = {"--client-config", "--command-config", "--consumer.config", "--producer.config"}, paramLabel = "FILE", defaultValue = "${env:MILLRACE_CLIENT_CONFIG}",
-            description = "Properties file with Kafka client settings, such as for TLS and SASL (default: $$MILLRACE_CLIENT_CONFIG).")
+    @Option(
+            names = {"--client-config", "--command-config", "--consumer.config", "--producer.config"},
+            paramLabel = "FILE",
+            defaultValue = "${env:MILLRACE_CLIENT_CONFIG}",
+            description = "Properties file with Kafka client settings, such as for TLS and SASL (default:"
+                    + " $$MILLRACE_CLIENT_CONFIG).")
     private Path config;
 
     /** Whether the node is used for its converters. The Kafka cluster may then be another one than the node's. */
@@ -65,7 +71,8 @@ final class KafkaTarget {
      */
     Rest converterNode() throws IOException {
         if (bootstrap != null && !node.isNamed()) {
-            throw new IOException("converters require a running Millrace node; pass --url instead of or in addition to --bootstrap");
+            throw new IOException(
+                    "converters require a running Millrace node; pass --url instead of or in addition to --bootstrap");
         }
         usesNodeConverters = true;
         return node.rest();
@@ -74,7 +81,9 @@ final class KafkaTarget {
     /** Returns the node for commands that use both REST and the Kafka protocol on the same cluster. */
     Rest node() throws IOException {
         if (bootstrap != null && !node.isNamed()) {
-            throw new IOException("this command requires a running Millrace node; pass --url instead of or in addition to --bootstrap");
+            throw new IOException(
+                    "this command requires a running Millrace node; pass --url instead of or in addition to"
+                            + " --bootstrap");
         }
         return node.rest();
     }
@@ -89,7 +98,8 @@ final class KafkaTarget {
      * internal. Must be called after {@link #settings}.
      */
     Set<String> unmarkedInternalTopics() throws IOException {
-        NodeCluster nodeCluster = cluster != null || isBrokerSpecified || node.url().isPresent() ? cluster : localCluster();
+        NodeCluster nodeCluster =
+                cluster != null || isBrokerSpecified || node.url().isPresent() ? cluster : localCluster();
         return nodeCluster == null ? Set.of() : nodeCluster.unmarkedInternalTopics(node.rest());
     }
 
@@ -115,16 +125,29 @@ final class KafkaTarget {
         // Disable the clients' logging: relevant failures arrive as exceptions.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-        Map<String, Object> settings = new HashMap<>(Map.of("client.id", CLIENT_ID, "metric.reporters", "", "enable.metrics.push", "false",
-                "default.api.timeout.ms", REQUEST_TIMEOUT_MS, "request.timeout.ms", REQUEST_TIMEOUT_MS));
-        Map<String, String> configured = config != null ? readProperties(config) : node.namesUser() ? Map.of() : adminSettings();
-        String specifiedServers = bootstrap != null ? bootstrap : node.isNamed() || !mayUseConfiguredServers ? null : configured.get(SERVERS);
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "client.id",
+                CLIENT_ID,
+                "metric.reporters",
+                "",
+                "enable.metrics.push",
+                "false",
+                "default.api.timeout.ms",
+                REQUEST_TIMEOUT_MS,
+                "request.timeout.ms",
+                REQUEST_TIMEOUT_MS));
+        Map<String, String> configured =
+                config != null ? readProperties(config) : node.namesUser() ? Map.of() : adminSettings();
+        String specifiedServers = bootstrap != null
+                ? bootstrap
+                : node.isNamed() || !mayUseConfiguredServers ? null : configured.get(SERVERS);
         isBrokerSpecified = specifiedServers != null;
         if (node.url().isPresent() && (specifiedServers == null || node.isNamed() && !usesNodeConverters)) {
             cluster = NodeCluster.of(node.rest());
         }
         List<Address> servers = specifiedServers != null ? addresses(specifiedServers, null) : nodeAddresses();
-        Address first = servers.stream().filter(Address::isReachable).findFirst().orElseThrow(() -> unreachable(servers));
+        Address first =
+                servers.stream().filter(Address::isReachable).findFirst().orElseThrow(() -> unreachable(servers));
         if (!configured.containsKey(PROTOCOL)) {
             settings.putAll(securitySettings(first));
         }
@@ -132,7 +155,8 @@ final class KafkaTarget {
         settings.put(SERVERS, join(servers));
         if (cluster != null) {
             ClusterIdentity.requireClusterId(cluster.id(), node.url().orElseThrow(), settings);
-        } else if (isBrokerSpecified && settings.getOrDefault(PROTOCOL, "PLAINTEXT").equals("PLAINTEXT")) {
+        } else if (isBrokerSpecified
+                && settings.getOrDefault(PROTOCOL, "PLAINTEXT").equals("PLAINTEXT")) {
             ClusterIdentity.requireSameCluster(first);
         }
         return settings;
@@ -141,37 +165,49 @@ final class KafkaTarget {
     /** Credentials from environment variables are for Millrace nodes only, never for a broker given by its address. */
     private Map<String, String> securitySettings(Address server) throws IOException {
         boolean isByUrl = node.url().isPresent() && (!isBrokerSpecified || node.isNamed());
-        KafkaCredentials credentials = node.kafkaLogin(isByUrl || !isBrokerSpecified && node.target().find().isEmpty());
+        KafkaCredentials credentials = node.kafkaLogin(
+                isByUrl || !isBrokerSpecified && node.target().find().isEmpty());
         // An external Kafka has its own users, and must not be sent the password of the REST API.
         if (!credentials.isSpecified() || cluster != null && cluster.isExternal()) {
             return Map.of();
         }
-        boolean expectsTls = !isByUrl || credentials.caFile() != null || node.url().orElseThrow().startsWith("https://");
+        boolean expectsTls = !isByUrl
+                || credentials.caFile() != null
+                || node.url().orElseThrow().startsWith("https://");
         KafkaCredentials.Listener listener = credentials.probe(server, expectsTls);
         Map<String, String> settings = credentials.settings(listener);
         if (!listener.isEncrypted() && credentials.caFile() != null) {
             if (isBrokerSpecified && !isByUrl) {
-                throw new IOException(server + " is not encrypted, but --ca is given; remove --ca, or use the cluster's TLS listener");
+                throw new IOException(server
+                        + " is not encrypted, but --ca is given; remove --ca, or use the cluster's TLS listener");
             }
-            System.err.println("warning: the Kafka listener " + server + " is not encrypted and requires no authentication; --user and --ca apply to REST only");
+            System.err.println("warning: the Kafka listener " + server
+                    + " is not encrypted and requires no authentication; --user and --ca apply to REST only");
         }
         return settings;
     }
 
     /** Returns the admin client settings that {@code millrace secure} wrote, if the local node is secured. */
     private Map<String, String> adminSettings() throws IOException {
-        Optional<Instance> started = bootstrap != null || node.url().isPresent() ? Optional.empty() : node.target().find();
+        Optional<Instance> started = bootstrap != null || node.url().isPresent()
+                ? Optional.empty()
+                : node.target().find();
         if (started.isEmpty() || !RestCredentials.isRequired(node.target().data())) {
             return Map.of();
         }
-        Path file = started.get().etc().orElseGet(() -> Distribution.home().resolve("etc")).resolve(Secure.CLIENT_FILE);
+        Path file = started.get()
+                .etc()
+                .orElseGet(() -> Distribution.home().resolve("etc"))
+                .resolve(Secure.CLIENT_FILE);
         if (!Files.isReadable(file)) {
             // A Connect worker's file can require authentication for REST only.
             NodeCluster local = localCluster();
             if (local != null && local.isExternal()) {
                 return Map.of();
             }
-            throw new IOException("the node in " + node.target().data() + " requires authentication; pass --client-config with a properties file like the one that 'millrace secure' creates");
+            throw new IOException("the node in " + node.target().data()
+                    + " requires authentication; pass --client-config with a properties file like the one that"
+                    + " 'millrace secure' creates");
         }
         return readProperties(file);
     }
@@ -189,10 +225,13 @@ final class KafkaTarget {
     private List<Address> nodeAddresses() throws IOException {
         Optional<String> url = node.url();
         if (url.isPresent()) {
-            return addresses(cluster.bootstrap(), Address.parse(url.get(), DEFAULT_PORT).host());
+            return addresses(
+                    cluster.bootstrap(), Address.parse(url.get(), DEFAULT_PORT).host());
         }
         Optional<Instance> started = node.target().find();
-        return started.isPresent() ? addresses(started.get().listen(), LOCALHOST) : List.of(new Address(LOCALHOST, DEFAULT_PORT));
+        return started.isPresent()
+                ? addresses(started.get().listen(), LOCALHOST)
+                : List.of(new Address(LOCALHOST, DEFAULT_PORT));
     }
 
     /** @param host replaces a wildcard address; null to keep it */
@@ -207,9 +246,11 @@ final class KafkaTarget {
 
     /** Fails early, because a Kafka client would retry these addresses forever. */
     private IOException unreachable(List<Address> servers) {
-        String advice = isBrokerSpecified ? "; check that a broker is running at this address"
-                : cluster != null ? ", the Kafka address of " + node.url().orElseThrow() + "; " + ClusterIdentity.ADVICE
-                : "; start Millrace with 'millrace start --background', or specify a cluster with --bootstrap";
+        String advice = isBrokerSpecified
+                ? "; check that a broker is running at this address"
+                : cluster != null
+                        ? ", the Kafka address of " + node.url().orElseThrow() + "; " + ClusterIdentity.ADVICE
+                        : "; start Millrace with 'millrace start --background', or specify a cluster with --bootstrap";
         return new IOException("cannot connect to " + join(servers) + advice);
     }
 

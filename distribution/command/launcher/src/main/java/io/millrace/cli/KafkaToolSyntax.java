@@ -11,15 +11,36 @@ final class KafkaToolSyntax {
 
     /** For each command, maps an option of Kafka's tool to the equivalent subcommand. */
     private static final Map<String, Map<String, String>> ACTIONS = Map.of(
-            "topic", Map.of("--list", "list", "--create", "create", "--describe", "describe", "--alter", "alter", "--delete", "delete"),
-            "group", Map.of("--list", "list", "--describe", "describe", "--reset-offsets", "reset", "--delete", "delete"),
+            "topic",
+                    Map.of(
+                            "--list",
+                            "list",
+                            "--create",
+                            "create",
+                            "--describe",
+                            "describe",
+                            "--alter",
+                            "alter",
+                            "--delete",
+                            "delete"),
+            "group",
+                    Map.of(
+                            "--list",
+                            "list",
+                            "--describe",
+                            "describe",
+                            "--reset-offsets",
+                            "reset",
+                            "--delete",
+                            "delete"),
             "acl", Map.of("--list", "list", "--add", "grant", "--remove", "revoke"));
 
     private KafkaToolSyntax() {}
 
     /** Rewrites {@code topic --list} as {@code topic list}, wherever the option is. Leaves other arguments as is. */
     static String[] withSubcommand(String... arguments) {
-        Map<String, String> actions = arguments.length > 1 && arguments[1].startsWith("-") ? ACTIONS.get(arguments[0]) : null;
+        Map<String, String> actions =
+                arguments.length > 1 && arguments[1].startsWith("-") ? ACTIONS.get(arguments[0]) : null;
         for (int i = 1; actions != null && i < arguments.length; i++) {
             if (actions.containsKey(arguments[i])) {
                 List<String> rewritten = new ArrayList<>(List.of(arguments));
@@ -40,16 +61,19 @@ final class KafkaToolSyntax {
         List<String> names = new ArrayList<>(parameters == null ? List.of() : parameters);
         names.addAll(options == null ? List.of() : options);
         if (names.isEmpty()) {
-            throw new ParameterException(line, "the " + kind + " is missing; pass its name as a parameter or with --" + kind);
+            throw new ParameterException(
+                    line, "the " + kind + " is missing; pass its name as a parameter or with --" + kind);
         }
         return names.stream().distinct().toList();
     }
 
     /** Like {@link #names}, for commands that take exactly one name. */
     static String name(CommandLine line, String kind, String parameter, String option) {
-        List<String> names = names(line, kind, parameter == null ? null : List.of(parameter), option == null ? null : List.of(option));
+        List<String> names = names(
+                line, kind, parameter == null ? null : List.of(parameter), option == null ? null : List.of(option));
         if (names.size() > 1) {
-            throw new ParameterException(line, "this command takes one " + kind + ", not both " + parameter + " and " + option);
+            throw new ParameterException(
+                    line, "this command takes one " + kind + ", not both " + parameter + " and " + option);
         }
         return names.getFirst();
     }

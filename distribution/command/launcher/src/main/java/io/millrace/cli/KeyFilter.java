@@ -30,9 +30,14 @@ final class KeyFilter {
     /** @return the indexes of the records that have the key */
     BitSet matches(List<ConsumerRecord<byte[], byte[]>> records) throws IOException {
         BitSet matches = new BitSet();
-        List<ConsumerRecord<byte[], byte[]>> converted = keyText == null || converters == null || records.isEmpty() ? null : converters.read(records);
+        List<ConsumerRecord<byte[], byte[]>> converted =
+                keyText == null || converters == null || records.isEmpty() ? null : converters.read(records);
         for (int i = 0; i < records.size(); i++) {
-            matches.set(i, keyText == null || Arrays.equals(bytes, records.get(i).key()) || converted != null && isSameJson(converted.get(i).key()));
+            matches.set(
+                    i,
+                    keyText == null
+                            || Arrays.equals(bytes, records.get(i).key())
+                            || converted != null && isSameJson(converted.get(i).key()));
         }
         return matches;
     }

@@ -17,7 +17,9 @@ record NodeCluster(String id, String bootstrap, boolean isExternal) {
     /** Fetches the description from the node. Blocks. */
     static NodeCluster of(Rest node) throws IOException {
         try {
-            if (node.get("/status/kafka") instanceof Map<?, ?> kafka && kafka.get("cluster_id") instanceof String id && kafka.get("bootstrap") instanceof String bootstrap) {
+            if (node.get("/status/kafka") instanceof Map<?, ?> kafka
+                    && kafka.get("cluster_id") instanceof String id
+                    && kafka.get("bootstrap") instanceof String bootstrap) {
                 return new NodeCluster(id, bootstrap, Boolean.TRUE.equals(kafka.get("external")));
             }
         } catch (Rest.Refusal e) {
@@ -26,11 +28,16 @@ record NodeCluster(String id, String bootstrap, boolean isExternal) {
             }
         }
         // Earlier releases need two requests, and the Describe permission on the cluster.
-        if (node.get("/status") instanceof Map<?, ?> status && status.get("listen") instanceof Map<?, ?> listen && listen.get("kafka") instanceof String bootstrap
-                && node.get("/") instanceof Map<?, ?> root && root.get("kafka_cluster_id") instanceof String id) {
+        if (node.get("/status") instanceof Map<?, ?> status
+                && status.get("listen") instanceof Map<?, ?> listen
+                && listen.get("kafka") instanceof String bootstrap
+                && node.get("/") instanceof Map<?, ?> root
+                && root.get("kafka_cluster_id") instanceof String id) {
             return new NodeCluster(id, bootstrap, false);
         }
-        throw new IOException("the REST API does not report a Kafka listener; check that it is a Millrace node, or specify a broker with --bootstrap");
+        throw new IOException(
+                "the REST API does not report a Kafka listener; check that it is a Millrace node, or specify a broker"
+                        + " with --bootstrap");
     }
 
     /**
@@ -38,6 +45,8 @@ record NodeCluster(String id, String bootstrap, boolean isExternal) {
      * marks and protects them itself. Blocks.
      */
     Set<String> unmarkedInternalTopics(Rest node) throws IOException {
-        return isExternal && node.get("/topics?internal=true") instanceof List<?> names ? names.stream().map(String::valueOf).collect(Collectors.toSet()) : Set.of();
+        return isExternal && node.get("/topics?internal=true") instanceof List<?> names
+                ? names.stream().map(String::valueOf).collect(Collectors.toSet())
+                : Set.of();
     }
 }

@@ -26,7 +26,10 @@ final class Output {
         if (json) {
             return printJson(rows);
         }
-        Table table = new Table(Arrays.stream(fields).map(field -> headers.getOrDefault(field, field.replace('_', ' ').toUpperCase(Locale.ROOT))).toArray(String[]::new));
+        Table table = new Table(Arrays.stream(fields)
+                .map(field ->
+                        headers.getOrDefault(field, field.replace('_', ' ').toUpperCase(Locale.ROOT)))
+                .toArray(String[]::new));
         rows.forEach(row -> table.row(Arrays.stream(fields).map(row::get).toArray()));
         table.print(System.out);
         return 0;

@@ -1,9 +1,9 @@
 package io.millrace.cli;
 
 import io.millrace.cli.record.InputRecord;
-import io.millrace.cli.record.SerdeType;
 import io.millrace.cli.record.JsonRecords;
 import io.millrace.cli.record.KeySeparator;
+import io.millrace.cli.record.SerdeType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +22,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "produce", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Write records to a topic: the given values, or lines, JSON records or CSV rows from standard input.",
-            "Exits when all records are acknowledged. To copy a topic: millrace consume A --json | millrace produce B --json"})
+@Command(
+        name = "produce",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description = {
+            "Write records to a topic: the given values, or lines, JSON records or CSV rows from standard input.",
+            "Exits when all records are acknowledged. To copy a topic: millrace consume A --json | millrace produce B"
+                    + " --json"
+        })
 final class Produce implements Callable<Integer> {
 
     static final int MAX_RECORD_BYTES = 64 << 20;
@@ -35,38 +41,74 @@ final class Produce implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "TOPIC", arity = "0..1")
     private String firstParameter;
 
-    @Parameters(index = "1..*", paramLabel = "VALUE", arity = "0..*", description = "One record per value. Put -- before values that start with a dash.")
+    @Parameters(
+            index = "1..*",
+            paramLabel = "VALUE",
+            arity = "0..*",
+            description = "One record per value. Put -- before values that start with a dash.")
     private List<String> values = List.of();
 
-    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "The topic. With this option, all positional parameters are values.")
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC",
+            description = "The topic. With this option, all positional parameters are values.")
     private String topicOption;
 
-    @Option(names = {"-k", "--key"}, description = "Key for all records.")
+    @Option(
+            names = {"-k", "--key"},
+            description = "Key for all records.")
     private String key;
 
-    @Option(names = {"-K", "--key-separator"}, paramLabel = "TEXT", description = "Separates key and value in each value or line, such as : in customer-7:hello, or \\t for a tab.")
+    @Option(
+            names = {"-K", "--key-separator"},
+            paramLabel = "TEXT",
+            description =
+                    "Separates key and value in each value or line, such as : in customer-7:hello, or \\t for a tab.")
     private String separator;
 
-    @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header for all records. Repeatable.")
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "Header for all records. Repeatable.")
     private List<String> headers = List.of();
 
-    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Write the whole file as one record. With --input or --csv, read it like standard input. Repeatable.")
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Write the whole file as one record. With --input or --csv, read it like standard input."
+                    + " Repeatable.")
     private List<Path> files = List.of();
 
-    @Option(names = "--tombstone", description = "Write a tombstone (null value) for --key, which deletes the key in a compacted topic.")
+    @Option(
+            names = "--tombstone",
+            description = "Write a tombstone (null value) for --key, which deletes the key in a compacted topic.")
     private boolean tombstone;
 
-    @Option(names = "--key-as", paramLabel = "TYPE", defaultValue = "text", description = "How to serialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
-            + "converter passes JSON to the converter of the topic's connectors, such as Avro, with the schema of the newest record.")
+    @Option(
+            names = "--key-as",
+            paramLabel = "TYPE",
+            defaultValue = "text",
+            description =
+                    "How to serialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). converter passes"
+                            + " JSON to the converter of the topic's connectors, such as Avro, with the schema of the"
+                            + " newest record.")
     private SerdeType keyType;
 
-    @Option(names = "--value-as", paramLabel = "TYPE", defaultValue = "text", description = "How to serialize values; see --key-as.")
+    @Option(
+            names = "--value-as",
+            paramLabel = "TYPE",
+            defaultValue = "text",
+            description = "How to serialize values; see --key-as.")
     private SerdeType valueType;
 
-    @Option(names = {"-p", "--partition"}, description = "Target partition (default: chosen by key).")
+    @Option(
+            names = {"-p", "--partition"},
+            description = "Target partition (default: chosen by key).")
     private Integer partition;
 
-    @Option(names = "--repartition", description = "JSON records: partition by key instead of keeping each record's partition.")
+    @Option(
+            names = "--repartition",
+            description = "JSON records: partition by key instead of keeping each record's partition.")
     private boolean repartition;
 
     @Mixin
@@ -81,16 +123,32 @@ final class Produce implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         boolean isFirstAValue = topicOption != null && firstParameter != null;
-        String topic = KafkaToolSyntax.name(spec.commandLine(), "topic", isFirstAValue ? null : firstParameter, topicOption);
-        List<String> arguments = isFirstAValue ? Stream.concat(Stream.of(firstParameter), values.stream()).toList() : values;
+        String topic =
+                KafkaToolSyntax.name(spec.commandLine(), "topic", isFirstAValue ? null : firstParameter, topicOption);
+        List<String> arguments = isFirstAValue
+                ? Stream.concat(Stream.of(firstParameter), values.stream()).toList()
+                : values;
         check(arguments);
         boolean usesConverter = keyType == SerdeType.CONVERTER || valueType == SerdeType.CONVERTER;
-        TopicConverters converters = usesConverter ? new TopicConverters(target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER) : null;
+        TopicConverters converters = usesConverter
+                ? new TopicConverters(
+                        target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER)
+                : null;
         Map<String, Object> client = target.settings();
-        Map<String, Object> settings = new HashMap<>(Map.of("max.request.size", Integer.toString(MAX_RECORD_BYTES + (1 << 20)), "buffer.memory", Integer.toString(4 * MAX_RECORD_BYTES)));
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "max.request.size",
+                Integer.toString(MAX_RECORD_BYTES + (1 << 20)),
+                "buffer.memory",
+                Integer.toString(4 * MAX_RECORD_BYTES)));
         settings.putAll(client);
-        try (RecordWriter writer = new RecordWriter(settings, topic, partition, headers.stream().map(this::header).toList(), output.isJson());
-                Records records = new Records(client, topic, writer, new RecordEncoder(writer, topic, keyType, valueType, converters))) {
+        try (RecordWriter writer = new RecordWriter(
+                        settings,
+                        topic,
+                        partition,
+                        headers.stream().map(this::header).toList(),
+                        output.isJson());
+                Records records = new Records(
+                        client, topic, writer, new RecordEncoder(writer, topic, keyType, valueType, converters))) {
             try {
                 write(arguments, records);
             } catch (IllegalArgumentException e) {
@@ -109,20 +167,33 @@ final class Produce implements Callable<Integer> {
     private void check(List<String> arguments) throws IOException {
         input.check(spec.commandLine());
         ProduceInput.Format format = input.format();
-        require(!tombstone || key != null && separator == null && arguments.isEmpty() && files.isEmpty(), "--tombstone requires --key and takes no value");
+        require(
+                !tombstone || key != null && separator == null && arguments.isEmpty() && files.isEmpty(),
+                "--tombstone requires --key and takes no value");
         require(key == null || separator == null, "--key and --key-separator are mutually exclusive");
-        require(!input.isSpecified() || !tombstone && arguments.isEmpty() && (files.isEmpty() || format != null),
-                "--input, --csv, --encoding and --keep-empty apply to standard input; to read a file, use --file with --input or --csv");
-        require(format != ProduceInput.Format.CSV || separator == null && (key == null || !input.hasKeyColumn()), "CSV takes its keys from either --key-column or --key");
-        require(format != ProduceInput.Format.JSON || key == null && separator == null, "JSON records have their own keys; remove --key and --key-separator");
-        require(!repartition || partition == null && (format == ProduceInput.Format.JSON || format == null && output.isJson()), "--repartition applies only to JSON records and cannot be combined with --partition");
+        require(
+                !input.isSpecified() || !tombstone && arguments.isEmpty() && (files.isEmpty() || format != null),
+                "--input, --csv, --encoding and --keep-empty apply to standard input; to read a file, use --file with"
+                        + " --input or --csv");
+        require(
+                format != ProduceInput.Format.CSV || separator == null && (key == null || !input.hasKeyColumn()),
+                "CSV takes its keys from either --key-column or --key");
+        require(
+                format != ProduceInput.Format.JSON || key == null && separator == null,
+                "JSON records have their own keys; remove --key and --key-separator");
+        require(
+                !repartition
+                        || partition == null
+                                && (format == ProduceInput.Format.JSON || format == null && output.isJson()),
+                "--repartition applies only to JSON records and cannot be combined with --partition");
         require(partition == null || partition >= 0, "--partition must not be negative");
         for (Path file : files) {
             if (format == null ? !Files.isRegularFile(file) : !Files.exists(file) || Files.isDirectory(file)) {
                 throw new IOException("file " + file + " does not exist or is not a regular file");
             }
             if (format == null && Files.size(file) > MAX_RECORD_BYTES) {
-                throw new IOException(file + " is " + (Files.size(file) >> 20) + " MB; the maximum record size is " + (MAX_RECORD_BYTES >> 20) + " MB");
+                throw new IOException(file + " is " + (Files.size(file) >> 20) + " MB; the maximum record size is "
+                        + (MAX_RECORD_BYTES >> 20) + " MB");
             }
         }
     }
@@ -216,7 +287,8 @@ final class Produce implements Callable<Integer> {
     private Header header(String text) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--header " + text + " has no name; use NAME=VALUE");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--header " + text + " has no name; use NAME=VALUE");
         }
         return new RecordHeader(text.substring(0, equals), bytes(text.substring(equals + 1)));
     }

@@ -19,7 +19,9 @@ import picocli.CommandLine.ParameterException;
 final class ProduceInput {
 
     enum Format {
-        LINES, JSON, CSV;
+        LINES,
+        JSON,
+        CSV;
 
         @Override
         public String toString() {
@@ -43,29 +45,48 @@ final class ProduceInput {
 
     /** Enough for a record of the maximum size, as Base64 or with some escapes. */
     private static final int MAX_JSON_LINE_BYTES = 2 * Produce.MAX_RECORD_BYTES;
+
     private static final String BINARY = "binary";
 
-    @Option(names = "--input", paramLabel = "FORMAT", description = "Input format: lines (one value per line), json (records as printed by 'millrace consume --json') "
-            + "or csv (default: lines, or json if --json is given and the first line is such a record).")
+    @Option(
+            names = "--input",
+            paramLabel = "FORMAT",
+            description =
+                    "Input format: lines (one value per line), json (records as printed by 'millrace consume --json')"
+                        + " or csv (default: lines, or json if --json is given and the first line is such a record).")
     private Format format;
 
-    @Option(names = "--csv", description = "Same as --input csv: the first row is the header, and each following row becomes a JSON object of strings.")
+    @Option(
+            names = "--csv",
+            description =
+                    "Same as --input csv: the first row is the header, and each following row becomes a JSON object of"
+                            + " strings.")
     private boolean csv;
 
     @Option(names = "--key-column", paramLabel = "NAME", description = "CSV: the column to use as the record key.")
     private String keyColumn;
 
-    @Option(names = "--delimiter", paramLabel = "CHAR", description = "CSV: the field delimiter (default: comma, semicolon, \\t or |, detected from the header).")
+    @Option(
+            names = "--delimiter",
+            paramLabel = "CHAR",
+            description = "CSV: the field delimiter (default: comma, semicolon, \\t or |, detected from the header).")
     private String delimiter;
 
-    @Option(names = "--skip-lines", paramLabel = "N", description = "CSV: the number of lines to skip before the header.")
+    @Option(
+            names = "--skip-lines",
+            paramLabel = "N",
+            description = "CSV: the number of lines to skip before the header.")
     private int skippedLines;
 
     @Option(names = "--keep-empty", description = "Write an empty value for an empty line, instead of skipping it.")
     private boolean keepsEmpty;
 
-    @Option(names = "--encoding", paramLabel = "NAME", description = "Input encoding, such as windows-1250; records are written as UTF-8. binary disables conversion "
-            + "(default: UTF-16 and UTF-32 are detected and converted, other input is unchanged).")
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description =
+                    "Input encoding, such as windows-1250; records are written as UTF-8. binary disables conversion "
+                            + "(default: UTF-16 and UTF-32 are detected and converted, other input is unchanged).")
     private String encoding;
 
     /** @return null if no option sets the format */
@@ -93,13 +114,23 @@ final class ProduceInput {
             throw new ParameterException(line, "--keep-empty applies only to --input lines");
         }
         byte[] delimiterBytes = delimiter == null ? new byte[] {','} : KeySeparator.unescape(delimiter);
-        if (delimiterBytes.length != 1 || delimiterBytes[0] <= 0 || "\"\r\n".indexOf(delimiterBytes[0]) >= 0 || skippedLines < 0) {
-            throw new ParameterException(line, skippedLines < 0 ? "--skip-lines must not be negative" : "--delimiter must be one ASCII character, such as ';' or '\\t'");
+        if (delimiterBytes.length != 1
+                || delimiterBytes[0] <= 0
+                || "\"\r\n".indexOf(delimiterBytes[0]) >= 0
+                || skippedLines < 0) {
+            throw new ParameterException(
+                    line,
+                    skippedLines < 0
+                            ? "--skip-lines must not be negative"
+                            : "--delimiter must be one ASCII character, such as ';' or '\\t'");
         }
         try {
             charset();
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(line, "unknown encoding '" + encoding + "'; examples are UTF-16LE, windows-1252, ISO-8859-2 and binary", e);
+            throw new ParameterException(
+                    line,
+                    "unknown encoding '" + encoding + "'; examples are UTF-16LE, windows-1252, ISO-8859-2 and binary",
+                    e);
         }
     }
 
@@ -113,17 +144,26 @@ final class ProduceInput {
      * @param mayBeRecords whether to detect JSON records from the first line, unless an option sets the format
      * @throws IllegalArgumentException with the number of the malformed line or row
      */
-    void read(InputStream bytes, JsonRecords records, boolean mayBeRecords, Sink sink) throws IOException, InterruptedException {
+    void read(InputStream bytes, JsonRecords records, boolean mayBeRecords, Sink sink)
+            throws IOException, InterruptedException {
         InputStream input = BINARY.equals(encoding) ? bytes : Utf8Input.of(bytes, charset());
         if (format() == Format.CSV) {
-            CsvRecords rows = new CsvRecords(input, delimiter == null ? null : (char) KeySeparator.unescape(delimiter)[0], skippedLines, keyColumn, ProduceInput::warn);
+            CsvRecords rows = new CsvRecords(
+                    input,
+                    delimiter == null ? null : (char) KeySeparator.unescape(delimiter)[0],
+                    skippedLines,
+                    keyColumn,
+                    ProduceInput::warn);
             for (InputRecord row = rows.next(); row != null; row = rows.next()) {
                 sink.row(row);
             }
             return;
         }
         Format detected = format() == null && !mayBeRecords ? Format.LINES : format();
-        LineReader lines = new LineReader(input, detected == Format.LINES ? Produce.MAX_RECORD_BYTES : MAX_JSON_LINE_BYTES, !BINARY.equals(encoding));
+        LineReader lines = new LineReader(
+                input,
+                detected == Format.LINES ? Produce.MAX_RECORD_BYTES : MAX_JSON_LINE_BYTES,
+                !BINARY.equals(encoding));
         long skipped = 0;
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             detected = detected == null && line.length > 0 ? detectFormat(line) : detected;
@@ -141,7 +181,8 @@ final class ProduceInput {
             }
         }
         if (skipped > 0 && detected != Format.JSON) {
-            warn("skipped " + skipped + (skipped == 1 ? " empty line" : " empty lines") + "; --keep-empty writes empty values");
+            warn("skipped " + skipped + (skipped == 1 ? " empty line" : " empty lines")
+                    + "; --keep-empty writes empty values");
         }
     }
 
@@ -152,7 +193,8 @@ final class ProduceInput {
     private static Format detectFormat(byte[] first) {
         JsonRecords.Resemblance resemblance = JsonRecords.resemblance(first);
         if (resemblance == JsonRecords.Resemblance.SOME) {
-            warn("each line is written as a value; use --input json to take key and value from its fields, or --input lines to silence this warning");
+            warn("each line is written as a value; use --input json to take key and value from its fields, or"
+                    + " --input lines to silence this warning");
         }
         return resemblance == JsonRecords.Resemblance.EXPORTED ? Format.JSON : Format.LINES;
     }

@@ -24,7 +24,8 @@ final class RecordEncoder {
     private int pendingBytes;
 
     /** @param converters null if neither keys nor values use a converter */
-    RecordEncoder(RecordWriter writer, String topic, SerdeType keyType, SerdeType valueType, TopicConverters converters) {
+    RecordEncoder(
+            RecordWriter writer, String topic, SerdeType keyType, SerdeType valueType, TopicConverters converters) {
         this.writer = writer;
         this.topic = topic;
         this.keyType = keyType;
@@ -40,7 +41,10 @@ final class RecordEncoder {
     void write(InputRecord input) throws IOException {
         InputRecord record;
         try {
-            record = input.withContent(input.key() == null ? null : keyType.serialize(input.key()), input.value() == null ? null : valueType.serialize(input.value()), List.of());
+            record = input.withContent(
+                    input.key() == null ? null : keyType.serialize(input.key()),
+                    input.value() == null ? null : valueType.serialize(input.value()),
+                    List.of());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(input.label() + ": " + e.getMessage(), e);
         }
@@ -48,7 +52,8 @@ final class RecordEncoder {
             writer.write(record);
             return;
         }
-        int size = (record.key() == null ? 0 : record.key().length) + (record.value() == null ? 0 : record.value().length);
+        int size =
+                (record.key() == null ? 0 : record.key().length) + (record.value() == null ? 0 : record.value().length);
         if (pendingBytes + size > MAX_BATCH_BYTES) {
             flush();
         }

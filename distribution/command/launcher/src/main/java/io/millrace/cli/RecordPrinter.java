@@ -45,10 +45,14 @@ final class RecordPrinter {
 
     private void write(ConsumerRecord<byte[], byte[]> record) throws IOException {
         try {
-            out.write(json ? (Json.line(formatter.fields(record)) + "\n").getBytes(StandardCharsets.UTF_8) : formatter.line(record));
+            out.write(
+                    json
+                            ? (Json.line(formatter.fields(record)) + "\n").getBytes(StandardCharsets.UTF_8)
+                            : formatter.line(record));
         } catch (IllegalArgumentException e) {
             out.flush();
-            throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": " + e.getMessage(), e);
+            throw new IOException(
+                    "offset " + record.offset() + " of partition " + record.partition() + ": " + e.getMessage(), e);
         }
     }
 

@@ -46,7 +46,14 @@ final class RecordReader implements AutoCloseable {
      * @param group null for none
      * @param waitForTopics whether to wait for topics that do not exist yet
      */
-    RecordReader(Map<String, Object> settings, Collection<String> topics, Integer partition, KeyFilter keys, String group, RecordPrinter printer, boolean waitForTopics)
+    RecordReader(
+            Map<String, Object> settings,
+            Collection<String> topics,
+            Integer partition,
+            KeyFilter keys,
+            String group,
+            RecordPrinter printer,
+            boolean waitForTopics)
             throws IOException, InterruptedException {
         settings.putIfAbsent("isolation.level", "read_committed");
         settings.putIfAbsent("auto.offset.reset", "earliest");
@@ -75,10 +82,12 @@ final class RecordReader implements AutoCloseable {
         }
     }
 
-    private void addPartitions(String topic, Integer partition, boolean waitForTopics) throws IOException, InterruptedException {
+    private void addPartitions(String topic, Integer partition, boolean waitForTopics)
+            throws IOException, InterruptedException {
         List<PartitionInfo> found = consumer.partitionsFor(topic);
         if (found == null || found.isEmpty()) {
-            IOException notFound = KafkaResults.notFound("topic", topic, consumer.listTopics().keySet());
+            IOException notFound =
+                    KafkaResults.notFound("topic", topic, consumer.listTopics().keySet());
             if (!waitForTopics) {
                 throw notFound;
             }
@@ -89,22 +98,28 @@ final class RecordReader implements AutoCloseable {
             found = consumer.partitionsFor(topic);
         }
         if (partition != null && found.stream().noneMatch(each -> each.partition() == partition)) {
-            throw new IOException("topic " + topic + " has no partition " + partition + "; its partitions are 0 to " + (found.size() - 1));
+            throw new IOException("topic " + topic + " has no partition " + partition + "; its partitions are 0 to "
+                    + (found.size() - 1));
         }
-        found.stream().filter(each -> partition == null || each.partition() == partition)
+        found.stream()
+                .filter(each -> partition == null || each.partition() == partition)
                 .forEach(each -> partitions.add(new TopicPartition(topic, each.partition())));
     }
 
     /** @param position used for partitions without a committed offset */
     void seek(Position position) throws IOException, InterruptedException {
         Map<TopicPartition, Long> start = new HashMap<>(offsets.at(position, partitions));
-        if (position instanceof Position.Offset number && start.values().stream().allMatch(offset -> offset < number.offset())
+        if (position instanceof Position.Offset number
+                && start.values().stream().allMatch(offset -> offset < number.offset())
                 && !number.isTimestamp(offsets.end(partitions).values())) {
-            System.err.println("warning: offset " + number.offset() + " is beyond the end of every partition; reading starts at the end");
+            System.err.println("warning: offset " + number.offset()
+                    + " is beyond the end of every partition; reading starts at the end");
         }
         if (group != null) {
             try {
-                consumer.committed(new HashSet<>(partitions)).forEach((partition, committed) -> start.compute(partition, (_, first) -> committed == null ? first : committed.offset()));
+                consumer.committed(new HashSet<>(partitions))
+                        .forEach((partition, committed) ->
+                                start.compute(partition, (_, first) -> committed == null ? first : committed.offset()));
             } catch (KafkaException e) {
                 throw KafkaResults.toIOException(e);
             }
@@ -120,13 +135,16 @@ final class RecordReader implements AutoCloseable {
         Map<TopicPartition, Long> end = offsets.end(partitions);
         Map<TopicPartition, Long> from = new HashMap<>(end);
         LastRecords found = new LastRecords(count);
-        for (List<TopicPartition> toExtend = List.copyOf(partitions); !toExtend.isEmpty();) {
+        for (List<TopicPartition> toExtend = List.copyOf(partitions); !toExtend.isEmpty(); ) {
             for (TopicPartition partition : toExtend) {
                 long span = Math.max(count, RANGE_GROWTH_FACTOR * (end.get(partition) - from.get(partition)));
                 from.put(partition, Math.max(beginning.get(partition), end.get(partition) - span));
             }
             found = lastBetween(from, end, count);
-            toExtend = partitions.stream().filter(partition -> from.get(partition) > beginning.get(partition)).filter(found::needsEarlier).toList();
+            toExtend = partitions.stream()
+                    .filter(partition -> from.get(partition) > beginning.get(partition))
+                    .filter(found::needsEarlier)
+                    .toList();
         }
         for (ConsumerRecord<byte[], byte[]> record : found.records()) {
             printer.print(record);
@@ -135,7 +153,8 @@ final class RecordReader implements AutoCloseable {
         end.forEach(consumer::seek);
     }
 
-    private LastRecords lastBetween(Map<TopicPartition, Long> from, Map<TopicPartition, Long> end, int count) throws IOException {
+    private LastRecords lastBetween(Map<TopicPartition, Long> from, Map<TopicPartition, Long> end, int count)
+            throws IOException {
         LastRecords found = new LastRecords(count);
         from.forEach(consumer::seek);
         while (!hasReached(end)) {
@@ -168,10 +187,13 @@ final class RecordReader implements AutoCloseable {
     }
 
     /** @param unread the records that were polled but not printed */
-    private void commitUpTo(List<ConsumerRecord<byte[], byte[]>> unread, Map<TopicPartition, Long> end) throws IOException {
+    private void commitUpTo(List<ConsumerRecord<byte[], byte[]>> unread, Map<TopicPartition, Long> end)
+            throws IOException {
         Map<TopicPartition, Long> next = new HashMap<>();
-        partitions.forEach(partition -> next.put(partition, Math.min(consumer.position(partition), end.getOrDefault(partition, Long.MAX_VALUE))));
-        unread.forEach(record -> next.merge(new TopicPartition(record.topic(), record.partition()), record.offset(), Math::min));
+        partitions.forEach(partition -> next.put(
+                partition, Math.min(consumer.position(partition), end.getOrDefault(partition, Long.MAX_VALUE))));
+        unread.forEach(record ->
+                next.merge(new TopicPartition(record.topic(), record.partition()), record.offset(), Math::min));
         commit(next);
     }
 
@@ -185,7 +207,11 @@ final class RecordReader implements AutoCloseable {
             consumer.commitSync(positions);
             lastCommitted = next;
         } catch (CommitFailedException | RebalanceInProgressException e) {
-            throw new IOException("group " + group + " has active members, and consume does not join the group; stop them, or use another group", e);
+            throw new IOException(
+                    "group " + group
+                            + " has active members, and consume does not join the group; stop them, or use another"
+                            + " group",
+                    e);
         } catch (KafkaException e) {
             throw KafkaResults.toIOException(e);
         }
@@ -198,7 +224,9 @@ final class RecordReader implements AutoCloseable {
             List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>(polled.count());
             for (TopicPartition partition : polled.partitions()) {
                 long limit = end.getOrDefault(partition, Long.MAX_VALUE);
-                polled.records(partition).stream().filter(record -> record.offset() < limit).forEach(records::add);
+                polled.records(partition).stream()
+                        .filter(record -> record.offset() < limit)
+                        .forEach(records::add);
             }
             return records;
         } catch (KafkaException e) {

@@ -36,7 +36,8 @@ final class RecordWriter implements AutoCloseable {
     private final AtomicReference<Failure> failure = new AtomicReference<>();
 
     /** @param json whether to print each record's partition and offset */
-    RecordWriter(Map<String, Object> settings, String topic, Integer partition, List<Header> headers, boolean json) throws IOException {
+    RecordWriter(Map<String, Object> settings, String topic, Integer partition, List<Header> headers, boolean json)
+            throws IOException {
         this.topic = topic;
         this.partition = partition;
         this.headers = headers;
@@ -57,18 +58,29 @@ final class RecordWriter implements AutoCloseable {
         Long timestamp = record.timestamp();
         int bytes = record.value() == null ? 0 : record.value().length;
         try {
-            producer.send(new ProducerRecord<>(topic, partition != null ? partition : record.partition(), timestamp, record.key(), record.value(),
-                    Stream.concat(headers.stream(), record.headers().stream()).toList()), (metadata, e) -> {
-                if (e != null) {
-                    failure.compareAndSet(null, new Failure(label, bytes, e));
-                    return;
-                }
-                written.incrementAndGet();
-                printMetadata(metadata);
-                if (timestamp != null && timestamp != metadata.timestamp() && !hasWarnedOfTimestamps.getAndSet(true)) {
-                    System.err.println("warning: timestamps are not preserved, because " + topic + " has message.timestamp.type=LogAppendTime");
-                }
-            });
+            producer.send(
+                    new ProducerRecord<>(
+                            topic,
+                            partition != null ? partition : record.partition(),
+                            timestamp,
+                            record.key(),
+                            record.value(),
+                            Stream.concat(headers.stream(), record.headers().stream())
+                                    .toList()),
+                    (metadata, e) -> {
+                        if (e != null) {
+                            failure.compareAndSet(null, new Failure(label, bytes, e));
+                            return;
+                        }
+                        written.incrementAndGet();
+                        printMetadata(metadata);
+                        if (timestamp != null
+                                && timestamp != metadata.timestamp()
+                                && !hasWarnedOfTimestamps.getAndSet(true)) {
+                            System.err.println("warning: timestamps are not preserved, because " + topic
+                                    + " has message.timestamp.type=LogAppendTime");
+                        }
+                    });
         } catch (KafkaException e) {
             failure.compareAndSet(null, new Failure(label, bytes, e));
         }
@@ -86,8 +98,15 @@ final class RecordWriter implements AutoCloseable {
 
     private void printMetadata(RecordMetadata metadata) {
         if (json) {
-            System.out.println(Json.line(Topics.row("topic", metadata.topic(), "partition", metadata.partition(), "offset", metadata.offset(),
-                    "timestamp", metadata.timestamp())));
+            System.out.println(Json.line(Topics.row(
+                    "topic",
+                    metadata.topic(),
+                    "partition",
+                    metadata.partition(),
+                    "offset",
+                    metadata.offset(),
+                    "timestamp",
+                    metadata.timestamp())));
         }
     }
 
@@ -115,21 +134,33 @@ final class RecordWriter implements AutoCloseable {
     private IOException toIOException(Failure first) {
         Exception cause = first.cause();
         if (cause instanceof RecordTooLargeException) {
-            return new IOException(first.label() + " is " + first.bytes() + " bytes, which exceeds the limit of topic " + topic + "; raise it with 'millrace topic alter " + topic
-                    + " --set max.message.bytes=N'" + writtenSuffix(), cause);
+            return new IOException(
+                    first.label() + " is " + first.bytes() + " bytes, which exceeds the limit of topic " + topic
+                            + "; raise it with 'millrace topic alter " + topic + " --set max.message.bytes=N'"
+                            + writtenSuffix(),
+                    cause);
         }
         if (cause instanceof TimeoutException && cause.getMessage().contains("not present in metadata")) {
             if (cause.getMessage().startsWith("Partition")) {
-                return new IOException(first.label() + ": topic " + topic + " has no " + (partition == null ? "such partition" : "partition " + partition)
-                        + "; 'millrace topic describe " + topic + "' shows its partitions" + writtenSuffix(), cause);
+                return new IOException(
+                        first.label() + ": topic " + topic + " has no "
+                                + (partition == null ? "such partition" : "partition " + partition)
+                                + "; 'millrace topic describe " + topic + "' shows its partitions" + writtenSuffix(),
+                        cause);
             }
             // Without a broker's error as the cause, no broker responded at all.
-            if (cause.getCause() instanceof UnknownTopicOrPartitionException || cause.getCause() instanceof LeaderNotAvailableException) {
-                return new IOException("topic " + topic + " does not exist after " + MAX_BLOCK_MS / 1000 + " s: automatic topic creation is disabled or slow; create it with 'millrace topic create "
-                        + topic + "'", cause);
+            if (cause.getCause() instanceof UnknownTopicOrPartitionException
+                    || cause.getCause() instanceof LeaderNotAvailableException) {
+                return new IOException(
+                        "topic " + topic + " does not exist after " + MAX_BLOCK_MS / 1000
+                                + " s: automatic topic creation is disabled or slow; create it with 'millrace topic"
+                                + " create "
+                                + topic + "'",
+                        cause);
             }
         }
-        return new IOException(first.label() + ": " + KafkaResults.toIOException(cause).getMessage() + writtenSuffix(), cause);
+        return new IOException(
+                first.label() + ": " + KafkaResults.toIOException(cause).getMessage() + writtenSuffix(), cause);
     }
 
     @Override

@@ -35,8 +35,12 @@ record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
 
     /** @param user NAME:PASSWORD; null for none */
     static RestCredentials of(String user, String caFile) {
-        return new RestCredentials(user == null ? "" : "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)),
-                caFile == null ? null : Path.of(caFile), false);
+        return new RestCredentials(
+                user == null
+                        ? ""
+                        : "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)),
+                caFile == null ? null : Path.of(caFile),
+                false);
     }
 
     /** Returns whether the node that runs on a data directory requires authentication. */
@@ -48,7 +52,8 @@ record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
     static RestCredentials fromDataDirectory(Path data) throws IOException {
         Path file = data.resolve("run").resolve(SECRET_FILE);
         if (Files.exists(file) && !Files.isReadable(file)) {
-            throw new IOException("the node in " + data + " requires authentication, and " + file + " is not readable by this user; use --url and --user");
+            throw new IOException("the node in " + data + " requires authentication, and " + file
+                    + " is not readable by this user; use --url and --user");
         }
         return new RestCredentials(Files.exists(file) ? "Bearer " + Files.readString(file) : "", null, true);
     }
@@ -57,7 +62,8 @@ record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
         if (!authorization.isEmpty()) {
             connection.setRequestProperty("Authorization", authorization);
         }
-        if (connection instanceof HttpsURLConnection encrypted && (caFile != null || isLocalNode && isLocal(connection))) {
+        if (connection instanceof HttpsURLConnection encrypted
+                && (caFile != null || isLocalNode && isLocal(connection))) {
             encrypted.setSSLSocketFactory(socketFactory(caFile));
             if (caFile == null) {
                 encrypted.setHostnameVerifier((_, _) -> true);
@@ -69,17 +75,20 @@ record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
     static SSLSocketFactory socketFactory(Path caFile) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, caFile == null ? new TrustManager[] {new TrustLocalNode()} : trustManagers(caFile), null);
+            context.init(
+                    null, caFile == null ? new TrustManager[] {new TrustLocalNode()} : trustManagers(caFile), null);
             return context.getSocketFactory();
         } catch (NoSuchFileException _) {
             throw new IOException("file " + caFile + " (--ca) does not exist");
         } catch (GeneralSecurityException e) {
-            throw new IOException(caFile + " cannot be used: " + e.getMessage() + "; pass the CA certificate in PEM format", e);
+            throw new IOException(
+                    caFile + " cannot be used: " + e.getMessage() + "; pass the CA certificate in PEM format", e);
         }
     }
 
     private static boolean isLocal(HttpURLConnection connection) throws IOException {
-        InetAddress address = InetAddress.getByName(URI.create(connection.getURL().toString()).getHost());
+        InetAddress address =
+                InetAddress.getByName(URI.create(connection.getURL().toString()).getHost());
         return address.isLoopbackAddress() || address.isAnyLocalAddress();
     }
 
@@ -88,7 +97,8 @@ record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
         store.load(null, null);
         try (InputStream in = Files.newInputStream(file)) {
             int count = 0;
-            for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
                 store.setCertificateEntry("ca" + count++, certificate);
             }
         }

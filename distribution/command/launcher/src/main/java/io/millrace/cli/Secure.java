@@ -24,8 +24,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-@Command(name = "secure", sortOptions = false, mixinStandardHelpOptions = true, description = "Enable TLS and SASL authentication from the next start. Creates certificates "
-        + "and the user admin, and prints the client settings. Also prepares additional nodes.")
+@Command(
+        name = "secure",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description = "Enable TLS and SASL authentication from the next start. Creates certificates "
+                + "and the user admin, and prints the client settings. Also prepares additional nodes.")
 final class Secure implements Callable<Integer> {
 
     private static final String SETTINGS = "millrace.properties";
@@ -33,22 +37,42 @@ final class Secure implements Callable<Integer> {
     /** Relative to the configuration directory. */
     static final String CLIENT_FILE = "tls/admin.properties";
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Data directory of the node (default: $$MILLRACE_DATA, or data).")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Data directory of the node (default: $$MILLRACE_DATA, or data).")
     private Path data;
 
-    @Option(names = "--etc", paramLabel = "DIR", description = "Configuration directory with millrace.properties (default: the distribution's etc).")
+    @Option(
+            names = "--etc",
+            paramLabel = "DIR",
+            description = "Configuration directory with millrace.properties (default: the distribution's etc).")
     private Path etc;
 
-    @Option(names = "--host", paramLabel = "NAME", description = "Additional host name or IP address for the node's certificate. Repeatable.")
+    @Option(
+            names = "--host",
+            paramLabel = "NAME",
+            description = "Additional host name or IP address for the node's certificate. Repeatable.")
     private List<String> hosts = new ArrayList<>();
 
-    @Option(names = "--renew", description = "Only issue a new node certificate, signed by the existing CA. A running node reloads it.")
+    @Option(
+            names = "--renew",
+            description = "Only issue a new node certificate, signed by the existing CA. A running node reloads it.")
     private boolean renew;
 
-    @Option(names = "--node", paramLabel = "HOST", description = "The host name that other machines use for the node. The node then listens on all interfaces.")
+    @Option(
+            names = "--node",
+            paramLabel = "HOST",
+            description =
+                    "The host name that other machines use for the node. The node then listens on all interfaces.")
     private String node;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "With --node: leave this node unchanged, and write the configuration directory for an additional node.")
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description =
+                    "With --node: leave this node unchanged, and write the configuration directory for an additional"
+                            + " node.")
     private Path out;
 
     @Spec
@@ -72,29 +96,42 @@ final class Secure implements Callable<Integer> {
     }
 
     private Path configDirectory() {
-        return (etc == null ? Distribution.home().resolve("etc") : etc).toAbsolutePath().normalize();
+        return (etc == null ? Distribution.home().resolve("etc") : etc)
+                .toAbsolutePath()
+                .normalize();
     }
 
     /** Returns whether the settings already enable SASL_SSL, whether or not this command wrote them. */
     boolean isSecured() throws IOException {
         Path settings = configDirectory().resolve(SETTINGS);
-        Map<String, String> existing = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
-        return existing.getOrDefault("listen.protocol", "").equalsIgnoreCase("SASL_SSL") || existing.getOrDefault("listeners", "").toUpperCase(Locale.ROOT).contains("SASL_SSL");
+        Map<String, String> existing =
+                Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
+        return existing.getOrDefault("listen.protocol", "").equalsIgnoreCase("SASL_SSL")
+                || existing.getOrDefault("listeners", "")
+                        .toUpperCase(Locale.ROOT)
+                        .contains("SASL_SSL");
     }
 
     private int prepareAdditionalNode(Certificates certificates) throws IOException {
         if (!Files.exists(certificates.caCertificate()) || !isSecured()) {
-            throw new IOException("this node is not secured yet; run 'millrace secure --node NAME' first, with the host name that other nodes use for this machine");
+            throw new IOException(
+                    "this node is not secured yet; run 'millrace secure --node NAME' first, with the host name that"
+                            + " other nodes use for this machine");
         }
-        Map<String, String> existing = TextFile.read(configDirectory().resolve(SETTINGS)).properties();
+        Map<String, String> existing =
+                TextFile.read(configDirectory().resolve(SETTINGS)).properties();
         NodeConfigDirectory.write(out, node, certificates, existing);
-        String joinAddress = existing.getOrDefault("advertised.listen", existing.getOrDefault("listen", "localhost:9092"));
+        String joinAddress =
+                existing.getOrDefault("advertised.listen", existing.getOrDefault("listen", "localhost:9092"));
         System.out.printf("""
-                %s contains the configuration and private key for a node on %s. Copy the directory there and start the node with
-                  millrace start --background --etc %s --join %s
-                """, out, node, out.getFileName(), joinAddress);
-        if (!NodeConfigDirectory.isLocal(node) && NodeConfigDirectory.isLocal(joinAddress.substring(0, Math.max(0, joinAddress.lastIndexOf(':'))))) {
-            System.out.println("First make this node listen on an address that other machines can reach: see 'Several nodes' in docs/security.md");
+            %s contains the configuration and private key for a node on %s. Copy the directory there and start the node with
+              millrace start --background --etc %s --join %s
+            """, out, node, out.getFileName(), joinAddress);
+        if (!NodeConfigDirectory.isLocal(node)
+                && NodeConfigDirectory.isLocal(joinAddress.substring(0, Math.max(0, joinAddress.lastIndexOf(':'))))) {
+            System.out.println(
+                    "First make this node listen on an address that other machines can reach: see 'Several nodes' in"
+                            + " docs/security.md");
         }
         return 0;
     }
@@ -104,21 +141,26 @@ final class Secure implements Callable<Integer> {
         Path directory = configDirectory();
         Certificates certificates = new Certificates(directory.resolve("tls"));
         if (out != null && (node == null || renew)) {
-            throw new ParameterException(spec.commandLine(), "--out prepares an additional node; it requires --node HOST and cannot be combined with --renew");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--out prepares an additional node; it requires --node HOST and cannot be combined with --renew");
         }
         if (out != null) {
             return prepareAdditionalNode(certificates);
         }
         if (renew) {
             if (!Files.exists(certificates.caCertificate())) {
-                throw new IOException("no CA certificate in " + certificates.directory() + "; run 'millrace secure' without --renew first");
+                throw new IOException("no CA certificate in " + certificates.directory()
+                        + "; run 'millrace secure' without --renew first");
             }
             certificates.issue(certificateNames());
-            System.out.println("new certificate in " + certificates.certificate() + "; a running node uses it for new connections");
+            System.out.println("new certificate in " + certificates.certificate()
+                    + "; a running node uses it for new connections");
             return 0;
         }
         Path settings = directory.resolve(SETTINGS);
-        Map<String, String> existing = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
+        Map<String, String> existing =
+                Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
         Map<String, String> additions = securitySettings();
         if (node != null) {
             NodeConfigDirectory.addresses(node).forEach((key, value) -> {
@@ -127,9 +169,12 @@ final class Secure implements Callable<Integer> {
                 }
             });
         }
-        List<String> conflicts = existing.keySet().stream().filter(key -> additions.containsKey(key) || key.equals("listeners")).toList();
+        List<String> conflicts = existing.keySet().stream()
+                .filter(key -> additions.containsKey(key) || key.equals("listeners"))
+                .toList();
         if (!conflicts.isEmpty()) {
-            throw new IOException(settings + " already configures client connections (" + String.join(", ", conflicts) + "); remove these lines to start over. "
+            throw new IOException(settings + " already configures client connections (" + String.join(", ", conflicts)
+                    + "); remove these lines to start over. "
                     + "Use --renew for a new certificate, or 'millrace user add' for more users");
         }
         Path dataDirectory = dataDirectory();
@@ -142,14 +187,27 @@ final class Secure implements Callable<Integer> {
         PrivateFile.copyOwner(dataDirectory, certificates.key());
         Path client = directory.resolve(CLIENT_FILE);
         boolean isAdvertised = additions.containsKey("advertised.listen");
-        String address = isAdvertised ? additions.get("advertised.listen") : address("listen", existing, "localhost:9092");
+        String address =
+                isAdvertised ? additions.get("advertised.listen") : address("listen", existing, "localhost:9092");
         PrivateFile.write(client, clientProperties(certificates, password));
         // Written last, so that the settings never take effect with files missing.
         String text = Files.exists(settings) ? TextFile.read(settings).content() : "";
-        Files.writeString(settings, (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + "\n# TLS and SASL authentication; written by 'millrace secure'.\n"
-                + additions.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue() + "\n").collect(Collectors.joining()),
-                StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        printInstructions(certificates, client, address, isAdvertised ? node + ":8083" : address("http.listen", existing, "localhost:8083"), password, dataDirectory);
+        Files.writeString(
+                settings,
+                (text.isEmpty() || text.endsWith("\n") ? "" : "\n")
+                        + "\n# TLS and SASL authentication; written by 'millrace secure'.\n"
+                        + additions.entrySet().stream()
+                                .map(entry -> entry.getKey() + "=" + entry.getValue() + "\n")
+                                .collect(Collectors.joining()),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        printInstructions(
+                certificates,
+                client,
+                address,
+                isAdvertised ? node + ":8083" : address("http.listen", existing, "localhost:8083"),
+                password,
+                dataDirectory);
         return 0;
     }
 
@@ -160,7 +218,9 @@ final class Secure implements Callable<Integer> {
     private Path dataDirectory() throws IOException {
         Path dataDirectory = Target.folder(data);
         if (data == null && etc == null && !Files.exists(dataDirectory) && Files.isSymbolicLink(configDirectory())) {
-            throw new IOException(configDirectory().toRealPath() + " is the configuration of a service; specify its data directory, such as --data /var/lib/millrace, or another configuration directory with --etc");
+            throw new IOException(configDirectory().toRealPath()
+                    + " is the configuration of a service; specify its data directory, such as --data"
+                    + " /var/lib/millrace, or another configuration directory with --etc");
         }
         return dataDirectory;
     }
@@ -199,13 +259,17 @@ final class Secure implements Callable<Integer> {
     private static String clientProperties(Certificates certificates, String password) {
         return "security.protocol=SASL_SSL\n"
                 + "sasl.mechanism=SCRAM-SHA-512\n"
-                + "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + ADMIN + "\" password=\"" + password + "\";\n"
+                + "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=\""
+                + ADMIN + "\" password=\"" + password + "\";\n"
                 + "ssl.truststore.type=PEM\n"
-                + "ssl.truststore.location=" + certificates.caCertificate().toString().replace("\\", "\\\\") + "\n";
+                + "ssl.truststore.location="
+                + certificates.caCertificate().toString().replace("\\", "\\\\") + "\n";
     }
 
-    private static void printInstructions(Certificates certificates, Path client, String address, String http, String password, Path node) {
-        System.out.printf("""
+    private static void printInstructions(
+            Certificates certificates, Path client, String address, String http, String password, Path node) {
+        System.out.printf(
+                """
                 From its next start, the node in %s requires TLS and SASL authentication.
                 User %s has the password %s
                 The only plain-text copy of the password is in %s.
@@ -218,7 +282,21 @@ final class Secure implements Callable<Integer> {
                   curl --cacert %s -u %s:%s https://%s/connectors
 
                 The millrace command needs no password if it can read the node's data directory. Other machines need the CA certificate %s.
-                """, node, ADMIN, password, client, address, client, address, ADMIN, password, certificates.caCertificate(), certificates.caCertificate(), ADMIN, password,
-                http, certificates.caCertificate());
+                """,
+                node,
+                ADMIN,
+                password,
+                client,
+                address,
+                client,
+                address,
+                ADMIN,
+                password,
+                certificates.caCertificate(),
+                certificates.caCertificate(),
+                ADMIN,
+                password,
+                http,
+                certificates.caCertificate());
     }
 }

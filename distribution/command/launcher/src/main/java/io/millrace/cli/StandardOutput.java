@@ -53,7 +53,8 @@ final class StandardOutput extends OutputStream {
         if (failure == null || isBrokenPipe(failure)) {
             return commandExitCode;
         }
-        errors.println("millrace: cannot write to standard output: " + failure.getMessage() + "; the output is incomplete");
+        errors.println(
+                "millrace: cannot write to standard output: " + failure.getMessage() + "; the output is incomplete");
         return 1;
     }
 

@@ -21,12 +21,16 @@ final class TargetPartitions implements AutoCloseable {
     private int count;
 
     /** Must be called before the first record is written. */
-    TargetPartitions(Map<String, Object> settings, String topic, RecordWriter writer) throws IOException, InterruptedException {
+    TargetPartitions(Map<String, Object> settings, String topic, RecordWriter writer)
+            throws IOException, InterruptedException {
         this.admin = KafkaTarget.admin(settings);
         this.topic = topic;
         this.writer = writer;
         try {
-            count = KafkaResults.await(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic).partitions().size();
+            count = KafkaResults.await(admin.describeTopics(List.of(topic)).allTopicNames())
+                    .get(topic)
+                    .partitions()
+                    .size();
         } catch (IOException e) {
             if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                 admin.close();
@@ -44,15 +48,20 @@ final class TargetPartitions implements AutoCloseable {
         if (partition < count) {
             return;
         }
-        String missing = label + " is for partition " + partition + ", but " + topic + " has " + count + (count == 1 ? " partition" : " partitions");
-        String advice = "; match the source's partition count with 'millrace topic alter' and --partitions, or partition by key with --repartition";
+        String missing = label + " is for partition " + partition + ", but " + topic + " has " + count
+                + (count == 1 ? " partition" : " partitions");
+        String advice =
+                "; match the source's partition count with 'millrace topic alter' and --partitions, or partition by"
+                        + " key with --repartition";
         if (!isNew) {
             throw new IllegalArgumentException(missing + advice);
         }
         try {
-            KafkaResults.await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partition + 1))).all());
+            KafkaResults.await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partition + 1)))
+                    .all());
         } catch (IOException e) {
-            throw new IllegalArgumentException(missing + " and adding partitions failed (" + e.getMessage() + ")" + advice, e);
+            throw new IllegalArgumentException(
+                    missing + " and adding partitions failed (" + e.getMessage() + ")" + advice, e);
         }
         count = partition + 1;
     }

@@ -10,7 +10,9 @@ final class Terminal {
 
     /** @return the width in columns; {@code Integer.MAX_VALUE} if the output is redirected and must not be truncated */
     static int width() {
-        return isOutputTerminal() ? Math.max(MIN_COLUMNS, Integer.getInteger("millrace.columns", MIN_COLUMNS)) : Integer.MAX_VALUE;
+        return isOutputTerminal()
+                ? Math.max(MIN_COLUMNS, Integer.getInteger("millrace.columns", MIN_COLUMNS))
+                : Integer.MAX_VALUE;
     }
 
     static boolean isOutputTerminal() {

@@ -37,7 +37,9 @@ final class TopicConverters {
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
             int size = Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
-            if (i > from && (bytes + size > MAX_BATCH_BYTES || !record.topic().equals(records.get(from).topic()))) {
+            if (i > from
+                    && (bytes + size > MAX_BATCH_BYTES
+                            || !record.topic().equals(records.get(from).topic()))) {
                 readBatch(records.subList(from, i), read);
                 from = i;
                 bytes = 0;
@@ -48,7 +50,8 @@ final class TopicConverters {
         return read;
     }
 
-    private void readBatch(List<ConsumerRecord<byte[], byte[]>> records, List<ConsumerRecord<byte[], byte[]>> read) throws IOException {
+    private void readBatch(List<ConsumerRecord<byte[], byte[]>> records, List<ConsumerRecord<byte[], byte[]>> read)
+            throws IOException {
         String topic = records.getFirst().topic();
         List<Object> request = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
@@ -62,18 +65,31 @@ final class TopicConverters {
             item.put("headers", headers);
             request.add(item);
         }
-        Object response = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", Map.of("records", request));
-        if (!(response instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> found && found.size() == records.size())) {
+        Object response = node.sendJson(
+                "POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", Map.of("records", request));
+        if (!(response instanceof Map<?, ?> fields
+                && fields.get("records") instanceof List<?> found
+                && found.size() == records.size())) {
             throw new IOException("the node returned no deserialized records; it may run an earlier version");
         }
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
             Map<?, ?> item = (Map<?, ?>) found.get(i);
             if (item.get("problem") != null) {
-                throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": " + item.get("problem"));
+                throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": "
+                        + item.get("problem"));
             }
-            read.add(new ConsumerRecord<>(topic, record.partition(), record.offset(), record.timestamp(), record.timestampType(), record.serializedKeySize(),
-                    record.serializedValueSize(), keys ? fromBase64(item.get("key")) : record.key(), values ? fromBase64(item.get("value")) : record.value(), record.headers(),
+            read.add(new ConsumerRecord<>(
+                    topic,
+                    record.partition(),
+                    record.offset(),
+                    record.timestamp(),
+                    record.timestampType(),
+                    record.serializedKeySize(),
+                    record.serializedValueSize(),
+                    keys ? fromBase64(item.get("key")) : record.key(),
+                    values ? fromBase64(item.get("value")) : record.value(),
+                    record.headers(),
                     Optional.empty()));
         }
     }
@@ -87,8 +103,11 @@ final class TopicConverters {
             item.put("value", values ? json(input.value()) : null);
             request.add(item);
         }
-        Object response = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", Map.of("records", request));
-        if (!(response instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> written && !written.isEmpty())) {
+        Object response = node.sendJson(
+                "POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", Map.of("records", request));
+        if (!(response instanceof Map<?, ?> fields
+                && fields.get("records") instanceof List<?> written
+                && !written.isEmpty())) {
             throw new IOException("the node returned no serialized records; it may run an earlier version");
         }
         for (int i = 0; i < written.size(); i++) {
@@ -99,9 +118,13 @@ final class TopicConverters {
             }
             List<Header> headers = new ArrayList<>();
             if (item.get("headers") instanceof List<?> added) {
-                added.forEach(header -> headers.add(new RecordHeader(((Map<?, ?>) header).get("name").toString(), fromBase64(((Map<?, ?>) header).get("value")))));
+                added.forEach(header -> headers.add(new RecordHeader(
+                        ((Map<?, ?>) header).get("name").toString(), fromBase64(((Map<?, ?>) header).get("value")))));
             }
-            writer.write(input.withContent(keys ? fromBase64(item.get("key")) : input.key(), values ? fromBase64(item.get("value")) : input.value(), headers));
+            writer.write(input.withContent(
+                    keys ? fromBase64(item.get("key")) : input.key(),
+                    values ? fromBase64(item.get("value")) : input.value(),
+                    headers));
         }
     }
 

@@ -32,10 +32,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "topic", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "List, describe, create, alter or delete topics.")
+@Command(
+        name = "topic",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "List, describe, create, alter or delete topics.")
 final class Topics implements Runnable {
 
-    private static final String SETTINGS = "A Kafka topic setting, such as retention.ms=7d, segment.bytes=64MiB or cleanup.policy=compact. Repeatable.";
+    private static final String SETTINGS =
+            "A Kafka topic setting, such as retention.ms=7d, segment.bytes=64MiB or cleanup.policy=compact."
+                    + " Repeatable.";
     private static final String PARAMETER_ALTERNATIVE = "Alternative to the positional parameter.";
 
     @CommandLine.Spec
@@ -46,40 +52,85 @@ final class Topics implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List topics. RECORDS is end offset minus start offset, so it includes transaction markers and compacted records.")
-    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = {"-a", "--internal", "--all"}, description = "Include the internal topics of the brokers and of Millrace.") boolean internal,
-            @Option(names = "--exclude-internal", hidden = true) boolean excludeInternal) throws IOException, InterruptedException {
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description =
+                    "List topics. RECORDS is end offset minus start offset, so it includes transaction markers and"
+                            + " compacted records.")
+    int list(
+            @Mixin KafkaTarget target,
+            @Mixin Output output,
+            @Option(
+                            names = {"-a", "--internal", "--all"},
+                            description = "Include the internal topics of the brokers and of Millrace.")
+                    boolean internal,
+            @Option(names = "--exclude-internal", hidden = true) boolean excludeInternal)
+            throws IOException, InterruptedException {
         if (internal && excludeInternal) {
-            throw new CommandLine.ParameterException(command("list"), "--internal and --exclude-internal are mutually exclusive");
+            throw new CommandLine.ParameterException(
+                    command("list"), "--internal and --exclude-internal are mutually exclusive");
         }
         try (Admin admin = target.admin()) {
-            Set<String> names = new HashSet<>(KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(internal)).names()));
+            Set<String> names =
+                    new HashSet<>(KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(internal))
+                            .names()));
             names.removeAll(internal ? Set.of() : target.unmarkedInternalTopics());
-            Map<String, TopicDescription> topics = new TreeMap<>(KafkaResults.await(admin.describeTopics(names).allTopicNames()));
-            List<TopicPartition> partitions = topics.values().stream().flatMap(topic -> Offsets.onlinePartitions(topic).stream()).toList();
+            Map<String, TopicDescription> topics =
+                    new TreeMap<>(KafkaResults.await(admin.describeTopics(names).allTopicNames()));
+            List<TopicPartition> partitions = topics.values().stream()
+                    .flatMap(topic -> Offsets.onlinePartitions(topic).stream())
+                    .toList();
             Offsets offsets = Offsets.of(admin);
             Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
             Map<String, Long> records = new LinkedHashMap<>();
-            offsets.end(partitions).forEach((partition, end) -> records.merge(partition.topic(), end - beginning.get(partition), Long::sum));
+            offsets.end(partitions)
+                    .forEach((partition, end) ->
+                            records.merge(partition.topic(), end - beginning.get(partition), Long::sum));
             List<Map<String, Object>> rows = new ArrayList<>();
-            topics.forEach((name, topic) -> rows.add(row("name", name, "partitions", topic.partitions().size(),
-                    "replicas", topic.partitions().getFirst().replicas().size(), "records", records.getOrDefault(name, 0L))));
-            return output.printTable(rows, Map.of("replicas", "REPLICATION FACTOR"), "name", "partitions", "replicas", "records");
+            topics.forEach((name, topic) -> rows.add(row(
+                    "name",
+                    name,
+                    "partitions",
+                    topic.partitions().size(),
+                    "replicas",
+                    topic.partitions().getFirst().replicas().size(),
+                    "records",
+                    records.getOrDefault(name, 0L))));
+            return output.printTable(
+                    rows, Map.of("replicas", "REPLICATION FACTOR"), "name", "partitions", "replicas", "records");
         }
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Create topics.")
-    int create(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
+    int create(
+            @Mixin KafkaTarget target,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
             @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) List<String> options,
-            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "Number of partitions (default: the cluster's num.partitions).") Integer partitions,
-            @Option(names = {"-r", "--replicas", "--replication-factor"}, paramLabel = "N", description = "Replication factor (default: the cluster's default.replication.factor).") Short replicas,
-            @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
-            @Option(names = "--if-not-exists", description = "Do not fail if a topic already exists.") boolean lenient) throws IOException, InterruptedException {
+            @Option(
+                            names = {"-p", "--partitions"},
+                            paramLabel = "N",
+                            description = "Number of partitions (default: the cluster's num.partitions).")
+                    Integer partitions,
+            @Option(
+                            names = {"-r", "--replicas", "--replication-factor"},
+                            paramLabel = "N",
+                            description = "Replication factor (default: the cluster's default.replication.factor).")
+                    Short replicas,
+            @Option(
+                            names = {"--set", "--config"},
+                            paramLabel = "KEY=VALUE",
+                            description = SETTINGS)
+                    Map<String, String> settings,
+            @Option(names = "--if-not-exists", description = "Do not fail if a topic already exists.") boolean lenient)
+            throws IOException, InterruptedException {
         List<String> names = KafkaToolSyntax.names(command("create"), "topic", parameters, options);
         Map<String, String> configs = withoutUnits(command("create"), settings);
         try (Admin admin = target.admin()) {
             for (String name : names) {
-                NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas)).configs(configs);
+                NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
+                        .configs(configs);
                 String prefix = "created ";
                 try {
                     KafkaResults.await(admin.createTopics(List.of(topic)).all());
@@ -97,10 +148,17 @@ final class Topics implements Runnable {
         return 0;
     }
 
-    @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a topic's partitions and its non-default settings.")
-    int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
+    @Command(
+            name = "describe",
+            mixinStandardHelpOptions = true,
+            description = "Show a topic's partitions and its non-default settings.")
+    int describe(
+            @Mixin KafkaTarget target,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
             @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) String option,
-            @Option(names = "--all-settings", description = "Include settings with default values.") boolean all) throws IOException, InterruptedException {
+            @Option(names = "--all-settings", description = "Include settings with default values.") boolean all)
+            throws IOException, InterruptedException {
         String name = KafkaToolSyntax.name(command("describe"), "topic", parameter, option);
         try (Admin admin = target.admin()) {
             TopicDescription topic = describeExisting(admin, name);
@@ -109,54 +167,114 @@ final class Topics implements Runnable {
             List<Map<String, Object>> rows = new ArrayList<>();
             for (TopicPartitionInfo partition : topic.partitions()) {
                 TopicPartition key = new TopicPartition(name, partition.partition());
-                rows.add(row("partition", partition.partition(), "leader", partition.leader() == null || partition.leader().isEmpty() ? null : partition.leader().id(),
-                        "replicas", ids(partition.replicas()), "in_sync", ids(partition.isr()), "begin", beginning.get(key), "end", end.get(key)));
+                rows.add(row(
+                        "partition",
+                        partition.partition(),
+                        "leader",
+                        partition.leader() == null || partition.leader().isEmpty()
+                                ? null
+                                : partition.leader().id(),
+                        "replicas",
+                        ids(partition.replicas()),
+                        "in_sync",
+                        ids(partition.isr()),
+                        "begin",
+                        beginning.get(key),
+                        "end",
+                        end.get(key)));
             }
             ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-            Config config = KafkaResults.await(admin.describeConfigs(List.of(resource)).all()).get(resource);
+            Config config = KafkaResults.await(
+                            admin.describeConfigs(List.of(resource)).all())
+                    .get(resource);
             Map<String, Object> settings = new TreeMap<>();
-            config.entries().stream().filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+            config.entries().stream()
+                    .filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                     .forEach(entry -> settings.put(entry.name(), entry.value()));
             if (output.isJson()) {
                 return output.printJson(row("name", name, "partitions", rows, "settings", settings));
             }
             settings.forEach((key, value) -> System.out.println(key + "=" + value));
-            return output.printTable(rows, Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"), "partition", "leader", "replicas", "in_sync", "begin", "end");
+            return output.printTable(
+                    rows,
+                    Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"),
+                    "partition",
+                    "leader",
+                    "replicas",
+                    "in_sync",
+                    "begin",
+                    "end");
         }
     }
 
-    @Command(name = "alter", mixinStandardHelpOptions = true, description = "Change a topic's settings or add partitions.")
-    int alter(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
+    @Command(
+            name = "alter",
+            mixinStandardHelpOptions = true,
+            description = "Change a topic's settings or add partitions.")
+    int alter(
+            @Mixin KafkaTarget target,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
             @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) String option,
-            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "New number of partitions; it can only increase. Keys may then map to different partitions.") Integer partitions,
-            @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
-            @Option(names = {"--unset", "--delete-config"}, paramLabel = "KEY", description = "Reset a setting to its default. Repeatable.") List<String> unset) throws IOException, InterruptedException {
+            @Option(
+                            names = {"-p", "--partitions"},
+                            paramLabel = "N",
+                            description =
+                                    "New number of partitions; it can only increase. Keys may then map to different"
+                                            + " partitions.")
+                    Integer partitions,
+            @Option(
+                            names = {"--set", "--config"},
+                            paramLabel = "KEY=VALUE",
+                            description = SETTINGS)
+                    Map<String, String> settings,
+            @Option(
+                            names = {"--unset", "--delete-config"},
+                            paramLabel = "KEY",
+                            description = "Reset a setting to its default. Repeatable.")
+                    List<String> unset)
+            throws IOException, InterruptedException {
         String name = KafkaToolSyntax.name(command("alter"), "topic", parameter, option);
         Collection<AlterConfigOp> changes = new ArrayList<>();
-        withoutUnits(command("alter"), settings).forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        Optional.ofNullable(unset).orElse(List.of()).forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE)));
+        withoutUnits(command("alter"), settings)
+                .forEach((key, value) ->
+                        changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        Optional.ofNullable(unset)
+                .orElse(List.of())
+                .forEach(
+                        key -> changes.add(new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE)));
         if (changes.isEmpty() && partitions == null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "nothing to change; specify --partitions, --set or --unset");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "nothing to change; specify --partitions, --set or --unset");
         }
         try (Admin admin = target.admin()) {
             describeExisting(admin, name);
-            if (changes.stream().anyMatch(change -> change.configEntry().name().equals("cleanup.policy") && !"compact".equals(change.configEntry().value()))) {
+            if (changes.stream()
+                    .anyMatch(change -> change.configEntry().name().equals("cleanup.policy")
+                            && !"compact".equals(change.configEntry().value()))) {
                 rejectInternal(target, List.of(name), "must stay compacted");
             }
             if (!changes.isEmpty()) {
-                KafkaResults.await(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes)).all());
+                KafkaResults.await(admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
+                        .all());
             }
             if (partitions != null) {
-                KafkaResults.await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
+                KafkaResults.await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
+                        .all());
             }
             return output.printResult("changed " + name, row("name", name, "changed", true));
         }
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete topics and all their records.")
-    int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
+    int delete(
+            @Mixin KafkaTarget target,
+            @Mixin Output output,
+            @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
             @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) List<String> options,
-            @Option(names = "--if-exists", description = "Do not fail if a topic does not exist.") boolean lenient) throws IOException, InterruptedException {
+            @Option(names = "--if-exists", description = "Do not fail if a topic does not exist.") boolean lenient)
+            throws IOException, InterruptedException {
         List<String> names = KafkaToolSyntax.names(command("delete"), "topic", parameters, options);
         try (Admin admin = target.admin()) {
             rejectInternal(target, names, "cannot be deleted");
@@ -169,10 +287,14 @@ final class Topics implements Runnable {
                     if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         throw e;
                     } else if (!lenient) {
-                        throw KafkaResults.notFound("topic", name, KafkaResults.await(admin.listTopics().names()));
+                        throw KafkaResults.notFound(
+                                "topic",
+                                name,
+                                KafkaResults.await(admin.listTopics().names()));
                     }
                 }
-                output.printResult((deleted ? "deleted " : "does not exist: ") + name, row("name", name, "deleted", deleted));
+                output.printResult(
+                        (deleted ? "deleted " : "does not exist: ") + name, row("name", name, "deleted", deleted));
             }
         }
         return 0;
@@ -183,9 +305,11 @@ final class Topics implements Runnable {
     }
 
     private static void rejectInternal(KafkaTarget target, List<String> names, String rule) throws IOException {
-        Optional<String> internal = target.unmarkedInternalTopics().stream().filter(names::contains).findFirst();
+        Optional<String> internal =
+                target.unmarkedInternalTopics().stream().filter(names::contains).findFirst();
         if (internal.isPresent()) {
-            throw new IOException("topic " + internal.get() + " holds Millrace's internal state, such as connectors and their offsets, and " + rule);
+            throw new IOException("topic " + internal.get()
+                    + " holds Millrace's internal state, such as connectors and their offsets, and " + rule);
         }
     }
 
@@ -195,7 +319,8 @@ final class Topics implements Runnable {
         Optional.ofNullable(settings).orElse(Map.of()).forEach((key, value) -> {
             String advice = Quantity.mend(key, value.strip());
             if (!advice.isEmpty()) {
-                throw new CommandLine.ParameterException(line, "the unit of " + key + "=" + value + " is ambiguous" + advice);
+                throw new CommandLine.ParameterException(
+                        line, "the unit of " + key + "=" + value + " is ambiguous" + advice);
             }
             plain.put(key, Objects.requireNonNullElse(Quantity.in(key, value.strip()), value));
         });
@@ -204,10 +329,12 @@ final class Topics implements Runnable {
 
     static TopicDescription describeExisting(Admin admin, String name) throws IOException, InterruptedException {
         try {
-            return KafkaResults.await(admin.describeTopics(List.of(name)).allTopicNames()).get(name);
+            return KafkaResults.await(admin.describeTopics(List.of(name)).allTopicNames())
+                    .get(name);
         } catch (IOException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw KafkaResults.notFound("topic", name, KafkaResults.await(admin.listTopics().names()));
+                throw KafkaResults.notFound(
+                        "topic", name, KafkaResults.await(admin.listTopics().names()));
             }
             throw e;
         }

@@ -22,8 +22,7 @@ final class AutoAssignedPorts {
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("listen", 9092, "http.listen", 8083);
     private static final int MAX_PORT = 65_535;
 
-    private AutoAssignedPorts() {
-    }
+    private AutoAssignedPorts() {}
 
     /**
      * @param chooseIfAbsent whether to choose ports if none are stored
@@ -43,7 +42,10 @@ final class AutoAssignedPorts {
             }
             return chooseIfAbsent ? choose(file) : Map.of();
         } catch (IOException e) {
-            throw new StartFailure(file + " cannot be used: " + e.getMessage() + "; make it readable, or set listen and http.listen explicitly", e);
+            throw new StartFailure(
+                    file + " cannot be used: " + e.getMessage()
+                            + "; make it readable, or set listen and http.listen explicitly",
+                    e);
         }
     }
 
@@ -60,7 +62,10 @@ final class AutoAssignedPorts {
         }
         Files.createDirectories(file.getParent());
         try (Writer writer = Files.newBufferedWriter(file)) {
-            chosen.store(writer, "Chosen when this node joined a cluster on the same host. listen and http.listen in millrace.properties take precedence.");
+            chosen.store(
+                    writer,
+                    "Chosen when this node joined a cluster on the same host. listen and http.listen in"
+                            + " millrace.properties take precedence.");
         }
         return addresses;
     }

@@ -36,7 +36,7 @@ final class ClientClasses {
     private static final Pattern MODULE =
             Pattern.compile("(?i)(?:^|;)\\s*([\\w$.]+)\\s+(?:required|requisite|sufficient|optional)\\b");
 
-    private ClientClasses() { }
+    private ClientClasses() {}
 
     /**
      * @param always jars to attach even if no setting names one of their classes
@@ -60,39 +60,52 @@ final class ClientClasses {
         return List.copyOf(needed);
     }
 
-    private static List<String> classNames(String key, String value, Map<String, String> settings)
-            throws StartFailure {
+    private static List<String> classNames(String key, String value, Map<String, String> settings) throws StartFailure {
         if (key.equals("sasl.jaas.config")) {
-            return MODULE.matcher(QUOTED.matcher(value).replaceAll("")).results().map(match -> match.group(1)).toList();
+            return MODULE.matcher(QUOTED.matcher(value).replaceAll(""))
+                    .results()
+                    .map(match -> match.group(1))
+                    .toList();
         }
         if (key.equals("rest.extension.classes") && !value.isBlank()) {
             return loginModules("KafkaConnect");
         }
-        if (key.equals("security.protocol") && value.regionMatches(true, 0, "SASL", 0, "SASL".length())
+        if (key.equals("security.protocol")
+                && value.regionMatches(true, 0, "SASL", 0, "SASL".length())
                 && !settings.containsKey("sasl.jaas.config")) {
             return loginModules("KafkaClient");
         }
         // A value with a variable is resolved by the client itself.
-        return !NAMES_CLASSES.matcher(key).matches() || value.contains("${") ? List.of()
-                : Stream.of(value.split(",")).map(String::strip).filter(name -> !name.isEmpty()).toList();
+        return !NAMES_CLASSES.matcher(key).matches() || value.contains("${")
+                ? List.of()
+                : Stream.of(value.split(","))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .toList();
     }
 
     private static List<String> loginModules(String entry) throws StartFailure {
         try {
             AppConfigurationEntry[] modules =
                     javax.security.auth.login.Configuration.getConfiguration().getAppConfigurationEntry(entry);
-            return modules == null ? List.of()
-                    : Stream.of(modules).map(AppConfigurationEntry::getLoginModuleName).toList();
+            return modules == null
+                    ? List.of()
+                    : Stream.of(modules)
+                            .map(AppConfigurationEntry::getLoginModuleName)
+                            .toList();
         } catch (SecurityException e) {
-            throw new StartFailure("the JAAS file (java.security.auth.login.config) cannot be read: "
-                    + String.valueOf(e.getMessage()).replaceAll("\\s+", " "), e);
+            throw new StartFailure(
+                    "the JAAS file (java.security.auth.login.config) cannot be read: "
+                            + String.valueOf(e.getMessage()).replaceAll("\\s+", " "),
+                    e);
         }
     }
 
     /** Writes the fragment bundle that holds the given jars and directories. */
     static void writeFragment(List<Path> entries, Path file) throws IOException {
         List<String> names = IntStream.range(0, entries.size())
-                .mapToObj(index -> "lib/" + index + (Files.isDirectory(entries.get(index)) ? "" : ".jar")).toList();
+                .mapToObj(index -> "lib/" + index + (Files.isDirectory(entries.get(index)) ? "" : ".jar"))
+                .toList();
         try (JarOutputStream fragment = new JarOutputStream(Files.newOutputStream(file), manifest(names))) {
             fragment.setLevel(Deflater.NO_COMPRESSION);
             for (int index = 0; index < entries.size(); index++) {
@@ -126,8 +139,11 @@ final class ClientClasses {
         headers.putValue(Constants.FRAGMENT_HOST, "io.millrace.kafka.api");
         headers.putValue(Constants.BUNDLE_CLASSPATH, String.join(",", classPath));
         // The platform's Jackson and SLF4J come first as a whole, so that a jar's own copy is not mixed with them.
-        headers.putValue(Constants.REQUIRE_BUNDLE, Stream.of("core", "databind", "annotations")
-                .map(part -> "com.fasterxml.jackson.core.jackson-" + part).collect(Collectors.joining(",")));
+        headers.putValue(
+                Constants.REQUIRE_BUNDLE,
+                Stream.of("core", "databind", "annotations")
+                        .map(part -> "com.fasterxml.jackson.core.jackson-" + part)
+                        .collect(Collectors.joining(",")));
         headers.putValue(Constants.IMPORT_PACKAGE, "org.slf4j.event,org.slf4j.helpers,org.slf4j.spi");
         // For the JDK's packages.
         headers.putValue(Constants.DYNAMICIMPORT_PACKAGE, "*");

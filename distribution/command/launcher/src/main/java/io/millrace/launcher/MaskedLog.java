@@ -37,11 +37,13 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
             return;
         }
         try {
-            framework.addServiceListener(event -> {
-                if (event.getType() == ServiceEvent.REGISTERED) {
-                    install(loggers, (UnaryOperator<String>) framework.getService(event.getServiceReference()));
-                }
-            }, MASK);
+            framework.addServiceListener(
+                    event -> {
+                        if (event.getType() == ServiceEvent.REGISTERED) {
+                            install(loggers, (UnaryOperator<String>) framework.getService(event.getServiceReference()));
+                        }
+                    },
+                    MASK);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }

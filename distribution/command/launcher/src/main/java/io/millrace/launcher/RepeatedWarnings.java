@@ -17,6 +17,7 @@ public final class RepeatedWarnings extends Filter<ILoggingEvent> {
     private static final String CLIENTS = "org.apache.kafka.clients.";
     /** The parts of a message that vary between clients and attempts. */
     private static final Pattern VARIABLE_PARTS = Pattern.compile("^(\\[[^]]*] )+|-?\\d+");
+
     private static final long MINUTE_MILLIS = 60_000;
     private static final int MAX_DISTINCT_MESSAGES = 200;
 
@@ -24,7 +25,8 @@ public final class RepeatedWarnings extends Filter<ILoggingEvent> {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        if (!event.getLevel().isGreaterOrEqual(Level.WARN) || !event.getLoggerName().startsWith(CLIENTS)) {
+        if (!event.getLevel().isGreaterOrEqual(Level.WARN)
+                || !event.getLoggerName().startsWith(CLIENTS)) {
             return FilterReply.NEUTRAL;
         }
         String normalized = VARIABLE_PARTS.matcher(event.getFormattedMessage()).replaceAll("");

@@ -24,7 +24,8 @@ record WorkerClassPath(List<Path> platform, List<Path> classPath) {
         List<Path> entries = new ArrayList<>();
         for (String entry : variable == null ? new String[0] : variable.split(File.pathSeparator)) {
             if (entry.endsWith("*")) {
-                children(Path.of(entry.substring(0, entry.length() - 1))).stream().filter(WorkerClassPath::isJar)
+                children(Path.of(entry.substring(0, entry.length() - 1))).stream()
+                        .filter(WorkerClassPath::isJar)
                         .forEach(entries::add);
             } else if (!entry.isBlank() && Files.exists(Path.of(entry))) {
                 entries.add(Path.of(entry));
@@ -49,11 +50,14 @@ record WorkerClassPath(List<Path> platform, List<Path> classPath) {
             return Optional.of(List.of());
         }
         if (has(classPath, resource)) {
-            return Optional.of(classPath.stream().filter(entry -> isJar(entry) || has(entry, resource)).toList());
+            return Optional.of(classPath.stream()
+                    .filter(entry -> isJar(entry) || has(entry, resource))
+                    .toList());
         }
         for (String directory : pluginPath.split(",")) {
             for (Path plugin : directory.isBlank() ? List.<Path>of() : children(Path.of(directory.strip()))) {
-                List<Path> parts = Files.isDirectory(plugin) && has(plugin, resource) ? List.of(plugin) : jarsIn(plugin);
+                List<Path> parts =
+                        Files.isDirectory(plugin) && has(plugin, resource) ? List.of(plugin) : jarsIn(plugin);
                 if (has(parts, resource)) {
                     return Optional.of(parts);
                 }

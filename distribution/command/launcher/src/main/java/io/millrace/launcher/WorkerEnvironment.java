@@ -13,11 +13,13 @@ final class WorkerEnvironment {
 
     private static final int KAFKA_LEVEL = 35;
 
-    private WorkerEnvironment() { }
+    private WorkerEnvironment() {}
 
     static WorkerClassPath classPath(List<BundleFile> bundles) throws StartFailure {
-        List<Path> platform = bundles.stream().map(BundleFile::file)
-                .filter(file -> file.getFileName().toString().matches("(millrace-kafka-api|jackson)-.*")).toList();
+        List<Path> platform = bundles.stream()
+                .map(BundleFile::file)
+                .filter(file -> file.getFileName().toString().matches("(millrace-kafka-api|jackson)-.*"))
+                .toList();
         return WorkerClassPath.of(platform, System.getenv("CLASSPATH"));
     }
 
@@ -42,8 +44,9 @@ final class WorkerEnvironment {
      *
      * @param directory where the fragment is written
      */
-    static List<BundleFile> withClientClasses(List<BundleFile> bundles, Options options, Map<String, String> settings,
-            Path directory) throws StartFailure {
+    static List<BundleFile> withClientClasses(
+            List<BundleFile> bundles, Options options, Map<String, String> settings, Path directory)
+            throws StartFailure {
         if (!options.isRemote()) {
             return bundles;
         }

@@ -22,8 +22,9 @@ record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String
     private static final List<String> REQUIRED =
             List.of("group.id", "config.storage.topic", "offset.storage.topic", "status.storage.topic");
     /** REST authentication of Confluent's workers, and all other settings for listeners, extensions or TLS. */
-    private static final Pattern SECURITY_SETTING = Pattern.compile("authentication\\..*|rest\\.servlet\\.initializor\\.classes"
-            + "|(admin\\.)?listeners\\..*|rest\\.extension.*|security\\..*");
+    private static final Pattern SECURITY_SETTING =
+            Pattern.compile("authentication\\..*|rest\\.servlet\\.initializor\\.classes"
+                    + "|(admin\\.)?listeners\\..*|rest\\.extension.*|security\\..*");
 
     static WorkerFile read(Path file, WorkerClassPath classes) throws StartFailure {
         if (!Files.isRegularFile(file)) {
@@ -36,10 +37,17 @@ record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String
             throw new StartFailure("cannot read " + file + ": " + e.getMessage(), e);
         }
         Map<String, String> settings = new WorkerVariables(file.toString(), rawSettings, classes).resolveAll();
-        List<String> missing = REQUIRED.stream().filter(key -> settings.getOrDefault(key, "").isBlank()).toList();
+        List<String> missing = REQUIRED.stream()
+                .filter(key -> settings.getOrDefault(key, "").isBlank())
+                .toList();
         if (!missing.isEmpty()) {
-            throw new StartFailure(file + " is not the configuration of a distributed Kafka Connect worker: it is missing " + String.join(", ", missing)
-                    + (settings.containsKey("offset.storage.file.filename") ? "; put the connectors of a standalone worker into etc/connectors and start with --kafka" : ""));
+            throw new StartFailure(
+                    file + " is not the configuration of a distributed Kafka Connect worker: it is missing "
+                            + String.join(", ", missing)
+                            + (settings.containsKey("offset.storage.file.filename")
+                                    ? "; put the connectors of a standalone worker into etc/connectors and start with"
+                                            + " --kafka"
+                                    : ""));
         }
         // Kafka Connect's defaults.
         settings.putIfAbsent("bootstrap.servers", "localhost:9092");
@@ -58,12 +66,17 @@ record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String
                 unsupported.add(key);
             }
         });
-        List<String> unsupportedSecurity = unsupported.stream().filter(key -> SECURITY_SETTING.matcher(key).matches())
-                .filter(key -> !settings.get(key).isBlank() && !settings.get(key).strip().equalsIgnoreCase("none"))
+        List<String> unsupportedSecurity = unsupported.stream()
+                .filter(key -> SECURITY_SETTING.matcher(key).matches())
+                .filter(key -> !settings.get(key).isBlank()
+                        && !settings.get(key).strip().equalsIgnoreCase("none"))
                 .toList();
         if (!unsupportedSecurity.isEmpty()) {
-            throw new StartFailure(file + ": " + String.join(", ", unsupportedSecurity) + " is not supported, and without it the"
-                    + " node would be less secure than the worker; see docs/on-your-kafka.md for the supported settings");
+            throw new StartFailure(
+                    file + ": " + String.join(", ", unsupportedSecurity) + " is not supported, and without it the node"
+                            + " would be less secure than the worker; see"
+                            + " docs/on-your-kafka.md for the supported"
+                            + " settings");
         }
         try {
             configuration.apply(file.toString(), known);
@@ -71,7 +84,8 @@ record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String
             throw new StartFailure(withVariables(e.getMessage()));
         }
         if (!unsupported.isEmpty()) {
-            configuration.warn(file + ": these worker settings do not apply to Millrace and are ignored: " + String.join(", ", unsupported));
+            configuration.warn(file + ": these worker settings do not apply to Millrace and are ignored: "
+                    + String.join(", ", unsupported));
         }
     }
 
@@ -81,7 +95,8 @@ record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String
         for (Map.Entry<String, String> setting : rawSettings.entrySet()) {
             String value = settings.get(setting.getKey());
             if (value != null && !value.equals(setting.getValue())) {
-                shown = shown.replace(setting.getKey() + "=" + value.strip(), setting.getKey() + "=" + setting.getValue());
+                shown = shown.replace(
+                        setting.getKey() + "=" + value.strip(), setting.getKey() + "=" + setting.getValue());
             }
         }
         return shown;

@@ -22,7 +22,7 @@ final class WorkerListeners {
         }
     }
 
-    private WorkerListeners() { }
+    private WorkerListeners() {}
 
     /**
      * The listener that the worker advertises becomes {@code http.listen}, and the others {@code rest.listeners}.
@@ -40,9 +40,12 @@ final class WorkerListeners {
         if (listeners.isEmpty() && !advertised.equals("https")) {
             return;
         }
-        boolean hasHttp = listeners.stream().anyMatch(listener -> listener.scheme().equals("http"));
+        boolean hasHttp =
+                listeners.stream().anyMatch(listener -> listener.scheme().equals("http"));
         String scheme = !advertised.isEmpty() ? advertised : hasHttp ? "http" : "https";
-        Listener main = listeners.stream().filter(listener -> listener.scheme().equals(scheme)).findFirst()
+        Listener main = listeners.stream()
+                .filter(listener -> listener.scheme().equals(scheme))
+                .findFirst()
                 .orElseThrow(() -> new StartFailure(source + ": " + ADVERTISED + "=" + advertised
                         + ", but listeners has no such listener; add one, or remove the setting"));
         settings.put("http.listen", main.address());

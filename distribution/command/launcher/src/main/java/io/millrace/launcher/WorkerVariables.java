@@ -26,9 +26,15 @@ final class WorkerVariables {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*):[^}]*}");
     private static final String PROVIDER_PACKAGE = "org.apache.kafka.common.config.provider.";
     /** The providers that need no class setting. */
-    private static final Map<String, String> BUILT_IN = Map.of("file", PROVIDER_PACKAGE + "FileConfigProvider",
-            "env", PROVIDER_PACKAGE + "EnvVarConfigProvider", "dir", PROVIDER_PACKAGE + "DirectoryConfigProvider",
-            "directory", PROVIDER_PACKAGE + "DirectoryConfigProvider");
+    private static final Map<String, String> BUILT_IN = Map.of(
+            "file",
+            PROVIDER_PACKAGE + "FileConfigProvider",
+            "env",
+            PROVIDER_PACKAGE + "EnvVarConfigProvider",
+            "dir",
+            PROVIDER_PACKAGE + "DirectoryConfigProvider",
+            "directory",
+            PROVIDER_PACKAGE + "DirectoryConfigProvider");
 
     private final String source;
     private final Map<String, String> settings;
@@ -42,7 +48,9 @@ final class WorkerVariables {
 
     /** @throws StartFailure naming a variable that has no value */
     Map<String, String> resolveAll() throws StartFailure {
-        List<String> listed = Stream.of(settings.getOrDefault(PROVIDERS, "").split(",")).map(String::strip).toList();
+        List<String> listed = Stream.of(settings.getOrDefault(PROVIDERS, "").split(","))
+                .map(String::strip)
+                .toList();
         Set<String> used = new TreeSet<>();
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             for (MatchResult variable : variables(setting)) {
@@ -64,13 +72,15 @@ final class WorkerVariables {
     }
 
     private static List<MatchResult> variables(Map.Entry<String, String> setting) {
-        return setting.getKey().startsWith(PROVIDERS) ? List.of()
+        return setting.getKey().startsWith(PROVIDERS)
+                ? List.of()
                 : VARIABLE.matcher(setting.getValue()).results().toList();
     }
 
     /** Whether the setting is for a client or converter that resolves variables itself. */
     private boolean hasOwnProviders(String key) {
-        return settings.keySet().stream().filter(other -> other.endsWith("." + PROVIDERS))
+        return settings.keySet().stream()
+                .filter(other -> other.endsWith("." + PROVIDERS))
                 .anyMatch(other -> key.startsWith(other.substring(0, other.length() - PROVIDERS.length())));
     }
 
@@ -79,10 +89,11 @@ final class WorkerVariables {
     }
 
     private Map<String, String> resolve(String provider, Map<String, String> current) throws StartFailure {
-        String className = settings.getOrDefault(classKey(provider), BUILT_IN.getOrDefault(provider, "")).strip();
+        String className = settings.getOrDefault(classKey(provider), BUILT_IN.getOrDefault(provider, ""))
+                .strip();
         if (className.isEmpty()) {
-            throw new StartFailure(source + ": the config provider " + provider + " has no class; set "
-                    + classKey(provider));
+            throw new StartFailure(
+                    source + ": the config provider " + provider + " has no class; set " + classKey(provider));
         }
         List<Path> jars = new ArrayList<>(classes.platform());
         jars.addAll(classes.find(className, settings.getOrDefault("plugin.path", ""))
@@ -96,7 +107,8 @@ final class WorkerVariables {
         Map<String, String> resolved = transform(provider, jars, values, providerSettings);
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             for (MatchResult variable : variables(setting)) {
-                if (variable.group(1).equals(provider) && resolved.get(setting.getKey()).contains(variable.group())) {
+                if (variable.group(1).equals(provider)
+                        && resolved.get(setting.getKey()).contains(variable.group())) {
                     throw new StartFailure(source + ": " + setting.getKey() + " has the variable " + variable.group()
                             + ", for which the config provider " + provider + " has no value");
                 }
@@ -105,8 +117,9 @@ final class WorkerVariables {
         return resolved;
     }
 
-    private Map<String, String> transform(String provider, List<Path> jars, Map<String, String> values,
-            Map<String, String> providerSettings) throws StartFailure {
+    private Map<String, String> transform(
+            String provider, List<Path> jars, Map<String, String> values, Map<String, String> providerSettings)
+            throws StartFailure {
         ClassLoader previous = Thread.currentThread().getContextClassLoader();
         try (URLClassLoader loader = loader(jars)) {
             Thread.currentThread().setContextClassLoader(loader);
@@ -120,8 +133,8 @@ final class WorkerVariables {
             return resolved;
         } catch (IOException | ReflectiveOperationException | LinkageError e) {
             Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
-            throw new StartFailure(source + ": the config provider " + provider + " failed: "
-                    + StartFailure.message(cause), cause);
+            throw new StartFailure(
+                    source + ": the config provider " + provider + " failed: " + StartFailure.message(cause), cause);
         } finally {
             Thread.currentThread().setContextClassLoader(previous);
         }

@@ -12,12 +12,26 @@ class ConnectorSettingsTest {
 
     @Test
     void warnsAboutMisspelledSettings() {
-        assertThat(ConnectorSettings.misspellings(Map.of("fil", "notes.txt", "topic", "notes", "value.convertr", "x"), KNOWN)).containsExactly(
-                "warning: unknown connector setting fil; did you mean file?", "warning: unknown connector setting value.convertr; did you mean value.converter?");
+        assertThat(ConnectorSettings.misspellings(
+                        Map.of("fil", "notes.txt", "topic", "notes", "value.convertr", "x"), KNOWN))
+                .containsExactly(
+                        "warning: unknown connector setting fil; did you mean file?",
+                        "warning: unknown connector setting value.convertr; did you mean value.converter?");
     }
 
     @Test
     void doesNotWarnAboutUserDefinedSettings() {
-        assertThat(ConnectorSettings.misspellings(Map.of("file", "a", "files", "b", "transforms.flat.type", "c", "value.converter.schemas.enable", "false"), KNOWN)).isEmpty();
+        assertThat(ConnectorSettings.misspellings(
+                        Map.of(
+                                "file",
+                                "a",
+                                "files",
+                                "b",
+                                "transforms.flat.type",
+                                "c",
+                                "value.converter.schemas.enable",
+                                "false"),
+                        KNOWN))
+                .isEmpty();
     }
 }

@@ -21,13 +21,16 @@ class DefinitionTest {
 
     @Test
     void readsNameAndSettingsFromNestedAndFlatFiles() throws IOException {
-        for (String text : List.of("{\"name\": \"a\", \"config\": {\"topics\": [\"x\", \"y\"], \"tasks.max\": 2}}",
+        for (String text : List.of(
+                "{\"name\": \"a\", \"config\": {\"topics\": [\"x\", \"y\"], \"tasks.max\": 2}}",
                 "{\"name\": \"a\", \"topics\": \"x,y\", /* two */ \"tasks.max\": \"2\",}")) {
             Definition definition = Definition.of(List.of(file("c.json", text)), FIELDS);
             assertThat(definition.argument(0, "name")).isEqualTo("a");
             assertThat(definition.settings()).isEqualTo(Map.of("topics", "x,y", "tasks.max", "2"));
         }
-        assertThat(Definition.of(List.of(file("c.properties", "name=a\r\ntopics=x,y\r\n")), FIELDS).settings()).isEqualTo(Map.of("topics", "x,y"));
+        assertThat(Definition.of(List.of(file("c.properties", "name=a\r\ntopics=x,y\r\n")), FIELDS)
+                        .settings())
+                .isEqualTo(Map.of("topics", "x,y"));
     }
 
     @Test
@@ -40,14 +43,19 @@ class DefinitionTest {
 
     @Test
     void aValueWithAFileExtensionIsStillASetting() throws IOException {
-        assertThat(Definition.of(List.of("file=/tmp/x.json", "db=/etc/x.properties"), FIELDS).settings()).isEqualTo(Map.of("file", "/tmp/x.json", "db", "/etc/x.properties"));
+        assertThat(Definition.of(List.of("file=/tmp/x.json", "db=/etc/x.properties"), FIELDS)
+                        .settings())
+                .isEqualTo(Map.of("file", "/tmp/x.json", "db", "/etc/x.properties"));
     }
 
     @Test
     void reportsTheNameAndLineOfAMalformedFile() throws IOException {
         String file = file("c.json", "{\"name\": \"a\",\n\"config\" {}}");
-        assertThatThrownBy(() -> Definition.of(List.of(file), FIELDS)).isInstanceOf(IOException.class).hasMessageContainingAll(file, "line 2");
-        assertThatThrownBy(() -> Definition.of(List.of("absent.json"), FIELDS)).hasMessageContaining("file absent.json does not exist");
+        assertThatThrownBy(() -> Definition.of(List.of(file), FIELDS))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll(file, "line 2");
+        assertThatThrownBy(() -> Definition.of(List.of("absent.json"), FIELDS))
+                .hasMessageContaining("file absent.json does not exist");
         String list = file("list.json", "[]");
         assertThatThrownBy(() -> Definition.of(List.of(list), FIELDS)).hasMessageContaining("expected a JSON object");
     }

@@ -30,8 +30,14 @@ class FastStartParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start", "start --data d --etc=e --listen a:1 --http=[::1]:2 --plugins /p --background",
-        "start --set a=b=c --set=d=e --set a=f --listen=x=y", "start --set listen=a:1 --listen b:1", "start --data b --join a:1"})
+    @ValueSource(
+            strings = {
+                "start",
+                "start --data d --etc=e --listen a:1 --http=[::1]:2 --plugins /p --background",
+                "start --set a=b=c --set=d=e --set a=f --listen=x=y",
+                "start --set listen=a:1 --listen b:1",
+                "start --data b --join a:1"
+            })
     void parsesLikePicocli(String line) {
         Start expected = new Start();
         new CommandLine(expected).parseArgs(options(line));
@@ -51,9 +57,28 @@ class FastStartParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"status", "start --help", "start -V", "start --once", "start data", "start --data", "start --data=", "start --data --background",
-        "start --data a --data b", "start --background --background", "start --background=false", "start @options", "start --data @folder", "start --set a",
-        "start --set a=", "start --set =a", "start --set \"a=b\"=c", "start --lisen a:1", "start -- --data a"})
+    @ValueSource(
+            strings = {
+                "status",
+                "start --help",
+                "start -V",
+                "start --once",
+                "start data",
+                "start --data",
+                "start --data=",
+                "start --data --background",
+                "start --data a --data b",
+                "start --background --background",
+                "start --background=false",
+                "start @options",
+                "start --data @folder",
+                "start --set a",
+                "start --set a=",
+                "start --set =a",
+                "start --set \"a=b\"=c",
+                "start --lisen a:1",
+                "start -- --data a"
+            })
     void leavesEverythingElseToPicocli(String line) {
         assertThat(FastStartParser.parse(line.split(" "))).isNull();
     }

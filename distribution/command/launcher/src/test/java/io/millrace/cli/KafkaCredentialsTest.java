@@ -19,25 +19,36 @@ class KafkaCredentialsTest {
     @Test
     void kafkaReadsBackAnyPassword() throws IOException {
         String password = "a:b \"c\" \\n \\ ; tokenauth=\"true\" \u00e4\n";
-        Map<String, String> settings = new KafkaCredentials("ann:" + password, "ca.crt").settings(listener(true, "PLAIN", "SCRAM-SHA-512"));
-        assertThat(settings).containsEntry("security.protocol", "SASL_SSL").containsEntry("sasl.mechanism", "SCRAM-SHA-512").containsEntry("ssl.truststore.location", "ca.crt");
-        JaasContext parsed = JaasContext.loadClientContext(Map.of("sasl.jaas.config", new Password(settings.get("sasl.jaas.config"))));
-        assertThat(parsed.configurationEntries().getFirst().getOptions()).isEqualTo(Map.of("username", "ann", "password", password));
+        Map<String, String> settings =
+                new KafkaCredentials("ann:" + password, "ca.crt").settings(listener(true, "PLAIN", "SCRAM-SHA-512"));
+        assertThat(settings)
+                .containsEntry("security.protocol", "SASL_SSL")
+                .containsEntry("sasl.mechanism", "SCRAM-SHA-512")
+                .containsEntry("ssl.truststore.location", "ca.crt");
+        JaasContext parsed = JaasContext.loadClientContext(
+                Map.of("sasl.jaas.config", new Password(settings.get("sasl.jaas.config"))));
+        assertThat(parsed.configurationEntries().getFirst().getOptions())
+                .isEqualTo(Map.of("username", "ann", "password", password));
     }
 
     @Test
     void rejectsAnUnencryptedListenerWithACaOrWithPlain() {
-        assertThatThrownBy(() -> new KafkaCredentials("ann:secret", "ca.crt").settings(listener(false, "SCRAM-SHA-512"))).hasMessageContaining("not encrypted");
-        assertThatThrownBy(() -> new KafkaCredentials("ann:secret", null).settings(listener(false, "PLAIN"))).hasMessageContaining("--client-config");
+        assertThatThrownBy(
+                        () -> new KafkaCredentials("ann:secret", "ca.crt").settings(listener(false, "SCRAM-SHA-512")))
+                .hasMessageContaining("not encrypted");
+        assertThatThrownBy(() -> new KafkaCredentials("ann:secret", null).settings(listener(false, "PLAIN")))
+                .hasMessageContaining("--client-config");
     }
 
     @Test
     void anUnsecuredListenerGetsNoCredentials() throws IOException {
-        assertThat(new KafkaCredentials("ann:secret", null).settings(listener(false))).isEqualTo(Map.of("security.protocol", "PLAINTEXT"));
+        assertThat(new KafkaCredentials("ann:secret", null).settings(listener(false)))
+                .isEqualTo(Map.of("security.protocol", "PLAINTEXT"));
     }
 
     @Test
     void reportsMissingCredentials() {
-        assertThatThrownBy(() -> new KafkaCredentials(null, "ca.crt").settings(listener(true, "PLAIN"))).hasMessageContaining("--user NAME:PASSWORD");
+        assertThatThrownBy(() -> new KafkaCredentials(null, "ca.crt").settings(listener(true, "PLAIN")))
+                .hasMessageContaining("--user NAME:PASSWORD");
     }
 }

@@ -33,31 +33,44 @@ class MentionedCommandsTest {
     /** A command quoted in a message. A concatenated expression in it counts as one argument. */
     private static final Pattern QUOTED_COMMAND = Pattern.compile("'(millrace [^'\\n]*)'");
     /** Options of Kafka's tools, which the docs also mention, and of the demo, which parses its own. */
-    private static final Set<String> FOREIGN = Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
+    private static final Set<String> FOREIGN =
+            Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
 
     private static Stream<String> read(String directory, Predicate<String> file) throws IOException {
-        try (Stream<Path> files = Files.walk(PROJECT.resolve(directory), directory.equals(".") ? 1 : Integer.MAX_VALUE)) {
-            return files.filter(path -> file.test(path.toString())).map(path -> {
-                try {
-                    return Files.readString(path);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }).toList().stream();
+        try (Stream<Path> files =
+                Files.walk(PROJECT.resolve(directory), directory.equals(".") ? 1 : Integer.MAX_VALUE)) {
+            return files
+                    .filter(path -> file.test(path.toString()))
+                    .map(path -> {
+                        try {
+                            return Files.readString(path);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    })
+                    .toList()
+                    .stream();
         }
     }
 
     /** Returns the inline code spans of the docs, with line breaks replaced by spaces. */
     private static List<String> code() throws IOException {
-        return Stream.concat(read(".", name -> name.endsWith(".md")), read("docs", name -> name.endsWith(".md"))).map(page -> BLOCK.matcher(page).replaceAll(""))
-                .flatMap(page -> CODE.matcher(page).results()).map(found -> found.group(1).replaceAll("\\s+", " ")).toList();
+        return Stream.concat(read(".", name -> name.endsWith(".md")), read("docs", name -> name.endsWith(".md")))
+                .map(page -> BLOCK.matcher(page).replaceAll(""))
+                .flatMap(page -> CODE.matcher(page).results())
+                .map(found -> found.group(1).replaceAll("\\s+", " "))
+                .toList();
     }
 
     /** @return the parse errors, except for missing parameters, which prose may omit; empty if there are none */
     private static String parseErrors(String arguments) {
         CommandLine line = new CommandLine(new Main());
         collectErrors(line);
-        return Stream.iterate(line.parseArgs(arguments.split(" ")), Objects::nonNull, ParseResult::subcommand).map(ParseResult::errors).flatMap(List::stream).filter(error -> !(error instanceof MissingParameterException)).map(Exception::getMessage)
+        return Stream.iterate(line.parseArgs(arguments.split(" ")), Objects::nonNull, ParseResult::subcommand)
+                .map(ParseResult::errors)
+                .flatMap(List::stream)
+                .filter(error -> !(error instanceof MissingParameterException))
+                .map(Exception::getMessage)
                 .collect(Collectors.joining(", "));
     }
 
@@ -67,9 +80,15 @@ class MentionedCommandsTest {
     }
 
     private static List<String> invalidCommands(Stream<String> commands) {
-        List<String> found = commands.flatMap(code -> COMMAND.matcher(code).results()).map(command -> command.group(1)).distinct().toList();
+        List<String> found = commands.flatMap(code -> COMMAND.matcher(code).results())
+                .map(command -> command.group(1))
+                .distinct()
+                .toList();
         assertThat(found).hasSizeGreaterThan(10);
-        return found.stream().filter(arguments -> !parseErrors(arguments).isEmpty()).map(arguments -> "millrace " + arguments + ": " + parseErrors(arguments)).toList();
+        return found.stream()
+                .filter(arguments -> !parseErrors(arguments).isEmpty())
+                .map(arguments -> "millrace " + arguments + ": " + parseErrors(arguments))
+                .toList();
     }
 
     @Test
@@ -82,19 +101,26 @@ class MentionedCommandsTest {
 
     @Test
     void commandsInMessagesExist() throws IOException {
-        assertThat(invalidCommands(read("", name -> name.contains("/src/main/java/") && name.endsWith(".java")).flatMap(source -> QUOTED_COMMAND.matcher(source).results())
-                .map(quoted -> quoted.group(1).replaceAll("\" \\+ [^\"]*(\" \\+ |\"|$)|%(1\\$)?s", "NAME")))).isEmpty();
+        assertThat(invalidCommands(read("", name -> name.contains("/src/main/java/") && name.endsWith(".java"))
+                        .flatMap(source -> QUOTED_COMMAND.matcher(source).results())
+                        .map(quoted -> quoted.group(1).replaceAll("\" \\+ [^\"]*(\" \\+ |\"|$)|%(1\\$)?s", "NAME"))))
+                .isEmpty();
     }
 
     @Test
     void optionsInTheDocsExist() throws IOException {
         Set<String> options = new TreeSet<>(FOREIGN);
         collect(new CommandLine(new Main()), options);
-        assertThat(code().stream().filter(code -> code.startsWith("--")).map(code -> code.split("[ =]")[0])).hasSizeGreaterThan(20).isSubsetOf(options);
+        assertThat(code().stream().filter(code -> code.startsWith("--")).map(code -> code.split("[ =]")[0]))
+                .hasSizeGreaterThan(20)
+                .isSubsetOf(options);
     }
 
     private static void collect(CommandLine command, Set<String> options) {
-        command.getCommandSpec().options().stream().map(OptionSpec::names).flatMap(Stream::of).forEach(options::add);
+        command.getCommandSpec().options().stream()
+                .map(OptionSpec::names)
+                .flatMap(Stream::of)
+                .forEach(options::add);
         command.getSubcommands().values().forEach(each -> collect(each, options));
     }
 }

@@ -48,7 +48,18 @@ class SecureTest {
     private int secure(String... more) {
         output.reset();
         String[] line = new String[5 + more.length];
-        System.arraycopy(new String[] {"secure", "--data", directory.resolve("data").toString(), "--etc", directory.resolve("etc").toString()}, 0, line, 0, 5);
+        System.arraycopy(
+                new String[] {
+                    "secure",
+                    "--data",
+                    directory.resolve("data").toString(),
+                    "--etc",
+                    directory.resolve("etc").toString()
+                },
+                0,
+                line,
+                0,
+                5);
         System.arraycopy(more, 0, line, 5, more.length);
         return Main.run(line);
     }
@@ -65,40 +76,54 @@ class SecureTest {
         Files.createDirectories(settings.getParent());
         Files.writeString(settings, "num.partitions=3");
         assertThat(secure("--host", "kafka.example.org")).isZero();
-        assertThat(TextFile.read(settings).properties()).containsAllEntriesOf(Map.of("num.partitions", "3", "listen.protocol", "SASL_SSL", "super.users", "User:admin"));
+        assertThat(TextFile.read(settings).properties())
+                .containsAllEntriesOf(
+                        Map.of("num.partitions", "3", "listen.protocol", "SASL_SSL", "super.users", "User:admin"));
 
         X509Certificate node = (X509Certificate) certificates("node.crt").getFirst();
         node.verify(certificates("ca.crt").getFirst().getPublicKey());
-        assertThat(node.getSubjectAlternativeNames().toString()).contains("localhost", "127.0.0.1", "kafka.example.org");
+        assertThat(node.getSubjectAlternativeNames().toString())
+                .contains("localhost", "127.0.0.1", "kafka.example.org");
         String password = output.toString(StandardCharsets.UTF_8).replaceAll("(?s).*has the password (\\S+).*", "$1");
-        assertThat(Files.readString(directory.resolve("etc/tls/admin.properties"))).contains("password=\"" + password + "\"");
-        assertThat(Files.readString(directory.resolve("data/first-users.properties"))).doesNotContain(password);
-        for (String secret : List.of("etc/tls/ca.key", "etc/tls/node.key", "etc/tls/admin.properties", "data/first-users.properties")) {
-            assertThat(Files.getPosixFilePermissions(directory.resolve(secret))).as(secret).hasSize(2);
+        assertThat(Files.readString(directory.resolve("etc/tls/admin.properties")))
+                .contains("password=\"" + password + "\"");
+        assertThat(Files.readString(directory.resolve("data/first-users.properties")))
+                .doesNotContain(password);
+        for (String secret : List.of(
+                "etc/tls/ca.key", "etc/tls/node.key", "etc/tls/admin.properties", "data/first-users.properties")) {
+            assertThat(Files.getPosixFilePermissions(directory.resolve(secret)))
+                    .as(secret)
+                    .hasSize(2);
         }
 
         assertThat(secure()).isEqualTo(1);
-        assertThat(output.toString(StandardCharsets.UTF_8)).contains("already configures client connections", "--renew", "millrace user add");
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("already configures client connections", "--renew", "millrace user add");
         Certificate ca = certificates("ca.crt").getFirst();
         assertThat(secure("--renew")).isZero();
         assertThat(certificates("ca.crt").getFirst()).isEqualTo(ca);
         X509Certificate renewed = (X509Certificate) certificates("node.crt").getFirst();
         assertThat(renewed).isNotEqualTo(node);
-        assertThat(renewed.getSubjectAlternativeNames().toString()).as("names of the previous certificate").contains("kafka.example.org");
+        assertThat(renewed.getSubjectAlternativeNames().toString())
+                .as("names of the previous certificate")
+                .contains("kafka.example.org");
         certificates("node.crt").getFirst().verify(ca.getPublicKey());
     }
 
     @Test
     void theNodesFilesGetTheOwnerOfItsDataDirectory() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can change a file's owner");
-        UserPrincipal service = directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+        UserPrincipal service =
+                directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
         Path data = Files.createDirectory(directory.resolve("data"));
         Files.setOwner(data, service);
         assertThat(secure()).isZero();
         assertThat(secure("--renew")).isZero();
         assertThat(Files.getOwner(data.resolve("first-users.properties"))).isEqualTo(service);
         assertThat(Files.getOwner(directory.resolve("etc/tls/node.key"))).isEqualTo(service);
-        assertThat(Files.getOwner(directory.resolve("etc/tls/ca.key"))).as("owner of the CA key").isNotEqualTo(service);
+        assertThat(Files.getOwner(directory.resolve("etc/tls/ca.key")))
+                .as("owner of the CA key")
+                .isNotEqualTo(service);
     }
 
     @Test
@@ -107,25 +132,48 @@ class SecureTest {
         assertThat(secure("--node", "b.example.org", "--out", out.toString())).isEqualTo(1);
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("run 'millrace secure --node NAME' first");
         assertThat(secure("--node", "a.example.org")).isZero();
-        assertThat(TextFile.read(directory.resolve("etc/millrace.properties")).properties()).containsAllEntriesOf(Map.of("listen", "0.0.0.0:9092", "advertised.listen",
-                "a.example.org:9092", "cluster.listen", "0.0.0.0:9094"));
+        assertThat(TextFile.read(directory.resolve("etc/millrace.properties")).properties())
+                .containsAllEntriesOf(Map.of(
+                        "listen",
+                        "0.0.0.0:9092",
+                        "advertised.listen",
+                        "a.example.org:9092",
+                        "cluster.listen",
+                        "0.0.0.0:9094"));
         assertThat(secure("--out", out.toString())).as("--node is missing").isEqualTo(2);
 
         assertThat(secure("--node", "b.example.org", "--out", out.toString())).isZero();
-        assertThat(output.toString(StandardCharsets.UTF_8)).contains("millrace start --background --etc node-b --join a.example.org:9092");
-        assertThat(TextFile.read(out.resolve("millrace.properties")).properties()).containsAllEntriesOf(Map.of("listen.protocol", "SASL_SSL", "super.users", "User:admin",
-                "advertised.listen", "b.example.org:9092", "ssl.key", "tls/node.key"));
-        X509Certificate node = (X509Certificate) certificates(out.resolve("tls/node.crt").toString()).getFirst();
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("millrace start --background --etc node-b --join a.example.org:9092");
+        assertThat(TextFile.read(out.resolve("millrace.properties")).properties())
+                .containsAllEntriesOf(Map.of(
+                        "listen.protocol",
+                        "SASL_SSL",
+                        "super.users",
+                        "User:admin",
+                        "advertised.listen",
+                        "b.example.org:9092",
+                        "ssl.key",
+                        "tls/node.key"));
+        X509Certificate node = (X509Certificate)
+                certificates(out.resolve("tls/node.crt").toString()).getFirst();
         node.verify(certificates("ca.crt").getFirst().getPublicKey());
-        assertThat(node.getSubjectAlternativeNames().toString()).contains("b.example.org").doesNotContain("a.example.org");
+        assertThat(node.getSubjectAlternativeNames().toString())
+                .contains("b.example.org")
+                .doesNotContain("a.example.org");
         try (Stream<Path> files = Files.list(out.resolve("tls"))) {
-            assertThat(files.map(file -> file.getFileName().toString())).containsExactlyInAnyOrder("ca.crt", "node.crt", "node.key");
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .containsExactlyInAnyOrder("ca.crt", "node.crt", "node.key");
         }
 
         Files.writeString(out.resolve("millrace.properties"), "num.partitions=7\n", StandardOpenOption.APPEND);
         assertThat(secure("--node", "b.example.org", "--out", out.toString())).isZero();
-        assertThat(certificates(out.resolve("tls/node.crt").toString()).getFirst()).as("renewed").isNotEqualTo(node);
-        assertThat(Files.readString(out.resolve("millrace.properties"))).as("the user's own settings").contains("num.partitions=7");
+        assertThat(certificates(out.resolve("tls/node.crt").toString()).getFirst())
+                .as("renewed")
+                .isNotEqualTo(node);
+        assertThat(Files.readString(out.resolve("millrace.properties")))
+                .as("the user's own settings")
+                .contains("num.partitions=7");
     }
 
     @Test

@@ -36,8 +36,13 @@ class ClientClassesTest {
         Path module = jar("plugins/iam/iam.jar", "cloud/Module.class");
         Path library = jar("plugins/iam/lib/sdk.jar", "cloud/Sdk.class");
         jar("plugins/other/other.jar", "other/Connector.class");
-        assertThat(needed(Map.of("plugin.path", directory.resolve("plugins").toString(),
-                "sasl.jaas.config", "cloud.Module required password=\"; no.Class required \";"), null))
+        assertThat(needed(
+                        Map.of(
+                                "plugin.path",
+                                directory.resolve("plugins").toString(),
+                                "sasl.jaas.config",
+                                "cloud.Module required password=\"; no.Class required \";"),
+                        null))
                 .containsExactly(module, library);
     }
 
@@ -50,9 +55,14 @@ class ClientClassesTest {
 
     @Test
     void classesOfKafkaAndOfTheJdkNeedNothing() throws Exception {
-        assertThat(needed(Map.of("sasl.jaas.config", "com.sun.security.auth.module.Krb5LoginModule required;",
-                "sasl.login.callback.handler.class",
-                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler"), null)).isEmpty();
+        assertThat(needed(
+                        Map.of(
+                                "sasl.jaas.config",
+                                "com.sun.security.auth.module.Krb5LoginModule required;",
+                                "sasl.login.callback.handler.class",
+                                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler"),
+                        null))
+                .isEmpty();
     }
 
     @Test

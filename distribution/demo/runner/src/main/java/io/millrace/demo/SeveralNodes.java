@@ -24,6 +24,7 @@ final class SeveralNodes implements AutoCloseable {
     private final PrintStream out;
     /** Null for a node that is not running. Modified by one thread only. */
     private final List<Process> processes = new ArrayList<>();
+
     private final List<String> urls = new ArrayList<>();
     private int kills;
 
@@ -66,7 +67,8 @@ final class SeveralNodes implements AutoCloseable {
         for (int node = 0; known && node < count; node++) {
             awaitReady(node);
         }
-        out.println(count + " nodes, Kafka protocol on " + behind(listen, 0) + " to " + behind(listen, count - 1) + ", REST on " + urls.getFirst() + " and the following ports");
+        out.println(count + " nodes, Kafka protocol on " + behind(listen, 0) + " to " + behind(listen, count - 1)
+                + ", REST on " + urls.getFirst() + " and the following ports");
     }
 
     private String behind(String address, int node) {
@@ -78,19 +80,36 @@ final class SeveralNodes implements AutoCloseable {
     }
 
     private void start(int node, boolean known) throws IOException {
-        List<String> command = new ArrayList<>(List.of(home.resolve("bin").resolve("millrace").toString(), "start", "--data", folder(node).toString(), "--etc",
-                etc.toString(), "--listen", behind(listen, node), "--http", behind(http, node), "--plugins", home.resolve("demo").resolve("plugins").toString()));
+        List<String> command = new ArrayList<>(List.of(
+                home.resolve("bin").resolve("millrace").toString(),
+                "start",
+                "--data",
+                folder(node).toString(),
+                "--etc",
+                etc.toString(),
+                "--listen",
+                behind(listen, node),
+                "--http",
+                behind(http, node),
+                "--plugins",
+                home.resolve("demo").resolve("plugins").toString()));
         if (node > 0 && !known) {
             command.addAll(Arrays.asList("--join", behind(listen, 0)));
         }
         Files.deleteIfExists(output(node));
-        processes.set(node, new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output(node).toFile()).start());
+        processes.set(
+                node,
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output(node).toFile())
+                        .start());
     }
 
     private void awaitReady(int node) throws IOException, InterruptedException {
         for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS); !isReady(node); ) {
             if (processes.get(node).waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() > end) {
-                throw new IOException("node " + (node + 1) + " failed to start: " + Files.readString(output(node)).strip());
+                throw new IOException("node " + (node + 1) + " failed to start: "
+                        + Files.readString(output(node)).strip());
             }
         }
     }

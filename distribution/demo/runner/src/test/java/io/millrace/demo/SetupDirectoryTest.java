@@ -55,7 +55,8 @@ class SetupDirectoryTest {
         for (String name : contents.split(" ", -1)) {
             Files.createDirectories(data.resolve(name));
         }
-        assertThat(SetupDirectory.open(data, nodes, kafka, null).path().equals(data)).isEqualTo(continued);
+        assertThat(SetupDirectory.open(data, nodes, kafka, null).path().equals(data))
+                .isEqualTo(continued);
     }
 
     @Test

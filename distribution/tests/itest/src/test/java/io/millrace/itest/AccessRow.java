@@ -16,7 +16,14 @@ import java.util.regex.Pattern;
  */
 record AccessRow(Level level, String method, String template, String body) {
 
-    enum Level { PUBLIC, LOGIN, READ, CHANGE, DESCRIBE, ADMIN }
+    enum Level {
+        PUBLIC,
+        LOGIN,
+        READ,
+        CHANGE,
+        DESCRIBE,
+        ADMIN
+    }
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
@@ -24,7 +31,10 @@ record AccessRow(Level level, String method, String template, String body) {
         return Files.readAllLines(Path.of("src/test/resources/route-access.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.split(" +", 4))
-                .map(words -> new AccessRow(Level.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1], words[2],
+                .map(words -> new AccessRow(
+                        Level.valueOf(words[0].toUpperCase(Locale.ROOT)),
+                        words[1],
+                        words[2],
                         words.length > 3 ? words[3] : ""))
                 .toList();
     }
@@ -35,6 +45,8 @@ record AccessRow(Level level, String method, String template, String body) {
     }
 
     String target(Map<String, String> names) {
-        return PLACEHOLDER.matcher(template).replaceAll(name -> Objects.requireNonNull(names.get(name.group(1)), template));
+        return PLACEHOLDER
+                .matcher(template)
+                .replaceAll(name -> Objects.requireNonNull(names.get(name.group(1)), template));
     }
 }

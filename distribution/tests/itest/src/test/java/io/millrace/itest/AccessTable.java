@@ -35,6 +35,7 @@ final class AccessTable {
 
     /** Version 3 of the REST proxy returns the status of each record in the body. */
     private static final Pattern DENIED_IN_BODY = Pattern.compile("\"error_code\":403");
+
     private static final Pattern NO_ROUTE = Pattern.compile("nothing is served at|HTTP 404 Not Found");
     private static final String RECORD = "\"confidential-record\"";
 
@@ -43,7 +44,9 @@ final class AccessTable {
         DEFAULT("allow.everyone.if.no.acl.found=false", EnumSet.of(Level.PUBLIC, Level.LOGIN)),
         NO_AUTHORIZER("authorizer.class.name=", EnumSet.allOf(Level.class)),
         /** Only the reader's topic and groups have ACLs. */
-        ALLOW_IF_NO_ACL("allow.everyone.if.no.acl.found=true", EnumSet.of(Level.PUBLIC, Level.LOGIN, Level.DESCRIBE, Level.ADMIN));
+        ALLOW_IF_NO_ACL(
+                "allow.everyone.if.no.acl.found=true",
+                EnumSet.of(Level.PUBLIC, Level.LOGIN, Level.DESCRIBE, Level.ADMIN));
 
         private final String option;
         private final Set<Level> grantedToAll;
@@ -60,9 +63,27 @@ final class AccessTable {
 
     private final SecuredNode node;
     private final Setting setting;
-    private final Map<String, String> names = new HashMap<>(Map.of("topic", "orders", "group", "billing", "0", "0",
-            "instance", "instance", "absent", "absent", "connector", "absent", "class", "JdbcSinkConnector",
-            "page", "login.html", "setting", "retention.ms", "sha256", "0".repeat(64)));
+    private final Map<String, String> names = new HashMap<>(Map.of(
+            "topic",
+            "orders",
+            "group",
+            "billing",
+            "0",
+            "0",
+            "instance",
+            "instance",
+            "absent",
+            "absent",
+            "connector",
+            "absent",
+            "class",
+            "JdbcSinkConnector",
+            "page",
+            "login.html",
+            "setting",
+            "retention.ms",
+            "sha256",
+            "0".repeat(64)));
 
     /** Creates the users, the topic and the group that the table refers to. */
     AccessTable(SecuredNode node, Setting setting) throws Exception {
@@ -73,11 +94,20 @@ final class AccessTable {
         node.addUser(READER, setting == Setting.NO_AUTHORIZER ? "" : ", \"read\": [\"orders\"]");
         try (Admin admin = node.admin()) {
             names.put("cluster", admin.describeCluster().clusterId().get());
-            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
-            admin.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0))).all().get();
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets(
+                            "billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
             if (setting == Setting.DEFAULT) {
-                admin.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
-                        new AccessControlEntry("User:" + MONITOR, "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW)))).all().get();
+                admin.createAcls(List.of(new AclBinding(
+                                new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                                new AccessControlEntry(
+                                        "User:" + MONITOR, "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
+                        .all()
+                        .get();
             }
         }
         node.succeed("POST", "/topics/orders", "{\"records\": [{\"value\": " + RECORD + "}]}");
@@ -103,8 +133,8 @@ final class AccessTable {
                 HttpResponse<String> response = node.send(user, row.method(), row.target(names), row.body());
                 responses.add(response.body());
                 if (!isExpected(row, user, response)) {
-                    violations.add("%s %s as %s: %d %.200s".formatted(row.method(), row.template(), user,
-                            response.statusCode(), response.body()));
+                    violations.add("%s %s as %s: %d %.200s"
+                            .formatted(row.method(), row.template(), user, response.statusCode(), response.body()));
                 }
             }
         }
@@ -117,7 +147,8 @@ final class AccessTable {
         if (!isAllowed(user, Level.READ) && showsRecord(body)) {
             return false;
         }
-        boolean isDenied = status == 401 || status == 403 || DENIED_IN_BODY.matcher(body).find();
+        boolean isDenied =
+                status == 401 || status == 403 || DENIED_IN_BODY.matcher(body).find();
         if (!isAllowed(user, row.level())) {
             return user.equals(ANONYMOUS) ? status == 401 : isDenied && status != 401;
         }

@@ -41,6 +41,7 @@ final class ArchivedCluster implements AutoCloseable {
     private static final String HOST = "cluster.test";
     /** Node N listens on each of these plus N. They are below the ranges of FreePort and of outgoing connections. */
     private static final int KAFKA_PORT = 14_310;
+
     private static final int HTTP_PORT = 14_320;
     private static final int PEER_PORT = 14_330;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -63,8 +64,18 @@ final class ArchivedCluster implements AutoCloseable {
     /** Uses a scratch directory, because {@code millrace secure} also writes settings and a new administrator. */
     private void createCertificates() throws IOException, InterruptedException {
         Path scratch = Files.createDirectory(directory.resolve("scratch"));
-        Result result = Millrace.commandWith(environment(), TIMEOUT, "secure", "--etc", scratch.toString(),
-                "--data", scratch.toString(), "--host", HOST, "--host", address);
+        Result result = Millrace.commandWith(
+                environment(),
+                TIMEOUT,
+                "secure",
+                "--etc",
+                scratch.toString(),
+                "--data",
+                scratch.toString(),
+                "--host",
+                HOST,
+                "--host",
+                address);
         assertThat(result.exitCode()).as(result.output()).isZero();
         Files.move(scratch.resolve("tls"), directory.resolve("etc/tls"));
     }
@@ -72,7 +83,10 @@ final class ArchivedCluster implements AutoCloseable {
     private Map<String, String> environment() {
         String options = System.getenv().getOrDefault("MILLRACE_OPTS", "");
         // The nodes run for seconds, too briefly for the optimizing compiler to pay off.
-        return Map.of("XDG_STATE_HOME", directory.resolve("state").toString(), "MILLRACE_OPTS",
+        return Map.of(
+                "XDG_STATE_HOME",
+                directory.resolve("state").toString(),
+                "MILLRACE_OPTS",
                 options + " -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts"));
     }
 
@@ -84,7 +98,8 @@ final class ArchivedCluster implements AutoCloseable {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         try (InputStream pem = Files.newInputStream(caCertificate())) {
-            trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
@@ -96,17 +111,28 @@ final class ArchivedCluster implements AutoCloseable {
     /** Starts all nodes, and returns when each has registered its new client address and answers REST requests. */
     void start() throws Exception {
         for (int node : NODES) {
-            List<String> command = new ArrayList<>(List.of(Millrace.home().resolve("bin/millrace").toString(), "start",
-                    "--data", directory.resolve("node-" + node).toString(),
-                    "--etc", directory.resolve("etc").toString()));
-            command.addAll(List.of("--listen", bootstrap(node), "--http", address + ":" + (HTTP_PORT + node),
-                    "--set", "cluster.listen=" + HOST + ":" + (PEER_PORT + node)));
+            List<String> command = new ArrayList<>(List.of(
+                    Millrace.home().resolve("bin/millrace").toString(),
+                    "start",
+                    "--data",
+                    directory.resolve("node-" + node).toString(),
+                    "--etc",
+                    directory.resolve("etc").toString()));
+            command.addAll(List.of(
+                    "--listen",
+                    bootstrap(node),
+                    "--http",
+                    address + ":" + (HTTP_PORT + node),
+                    "--set",
+                    "cluster.listen=" + HOST + ":" + (PEER_PORT + node)));
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment().putAll(environment());
             processes.put(node, builder.redirectOutput(output(node).toFile()).start());
         }
         for (int node : NODES) {
-            await("node " + node + " to be ready", () -> Files.readString(output(node)).contains("Millrace ready"));
+            await(
+                    "node " + node + " to be ready",
+                    () -> Files.readString(output(node)).contains("Millrace ready"));
         }
     }
 
@@ -124,18 +150,29 @@ final class ArchivedCluster implements AutoCloseable {
 
     /** Returns the settings of a Kafka client that authenticates as the user. */
     Map<String, Object> client(String user) {
-        return ClientSettings.of(String.join(",", NODES.stream().map(this::bootstrap).toList()), Map.of(
-                "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
-                "sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required username=\""
-                        + user + "\" password=\"" + password(user) + "\";",
-                "ssl.truststore.type", "PEM", "ssl.truststore.location", caCertificate().toString()));
+        return ClientSettings.of(
+                String.join(",", NODES.stream().map(this::bootstrap).toList()),
+                Map.of(
+                        "security.protocol",
+                        "SASL_SSL",
+                        "sasl.mechanism",
+                        "SCRAM-SHA-512",
+                        "sasl.jaas.config",
+                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user
+                                + "\" password=\"" + password(user) + "\";",
+                        "ssl.truststore.type",
+                        "PEM",
+                        "ssl.truststore.location",
+                        caCertificate().toString()));
     }
 
     /** Sends a GET request to one node as the administrator. Returns a MissingNode unless the status is 200. */
     JsonNode get(int node, String path) throws IOException, InterruptedException {
         byte[] credentials = ("admin:" + password("admin")).getBytes(StandardCharsets.UTF_8);
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + address + ":" + (HTTP_PORT + node) + path))
-                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials)).timeout(TIMEOUT).build();
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials))
+                .timeout(TIMEOUT)
+                .build();
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
     }

@@ -43,7 +43,16 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     private static final Pattern ADDRESS = Pattern.compile("DevTools listening on (ws://\\S+)");
 
     /** Roles of the accessibility tree. */
-    private static final Set<String> INTERACTIVE_ROLES = Set.of("button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "spinbutton", "DisclosureTriangle");
+    private static final Set<String> INTERACTIVE_ROLES = Set.of(
+            "button",
+            "link",
+            "textbox",
+            "searchbox",
+            "combobox",
+            "checkbox",
+            "radio",
+            "spinbutton",
+            "DisclosureTriangle");
 
     private final Process process;
     private final WebSocket socket;
@@ -55,30 +64,54 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     private Browser(Process process, String address) {
         this.process = process;
-        socket = HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(URI.create(address), this).join();
+        socket = HttpClient.newHttpClient()
+                .newWebSocketBuilder()
+                .buildAsync(URI.create(address), this)
+                .join();
     }
 
     /** Returns the Chromium executable, if the PATH has one. */
     static Optional<Path> executable() {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(directory -> Path.of(directory, "chromium")).filter(Files::isExecutable).findFirst();
+        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, "chromium"))
+                .filter(Files::isExecutable)
+                .findFirst();
     }
 
     /** @param directory for the browser's profile and output */
     static Browser open(Path executable, Path directory, String url) throws IOException {
         Path output = directory.resolve("chromium.log");
-        List<String> command = new ArrayList<>(List.of(executable.toString(), "--headless=new", "--disable-gpu", "--no-first-run", "--disable-background-networking",
-                "--disable-component-update", "--disable-sync", "--disable-quic", "--ignore-certificate-errors", "--hide-scrollbars", "--remote-debugging-port=0", "--user-data-dir=" + directory.resolve("profile"),
+        List<String> command = new ArrayList<>(List.of(
+                executable.toString(),
+                "--headless=new",
+                "--disable-gpu",
+                "--no-first-run",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--disable-quic",
+                "--ignore-certificate-errors",
+                "--hide-scrollbars",
+                "--remote-debugging-port=0",
+                "--user-data-dir=" + directory.resolve("profile"),
                 "about:blank"));
         if (System.getProperty("user.name").equals("root")) {
             // Chromium's sandbox does not work for root.
             command.add(1, "--no-sandbox");
         }
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         Matcher address = ADDRESS.matcher("");
         await("Chromium to listen", () -> address.reset(text(output)).find());
         Browser browser = new Browser(process, address.group(1));
-        String page = browser.send("Target.createTarget", Map.of("url", "about:blank")).path("targetId").asText();
-        browser.session = browser.send("Target.attachToTarget", Map.of("targetId", page, "flatten", true)).path("sessionId").asText();
+        String page = browser.send("Target.createTarget", Map.of("url", "about:blank"))
+                .path("targetId")
+                .asText();
+        browser.session = browser.send("Target.attachToTarget", Map.of("targetId", page, "flatten", true))
+                .path("sessionId")
+                .asText();
         browser.send("Runtime.enable", Map.of());
         browser.send("Log.enable", Map.of());
         browser.send("Page.enable", Map.of());
@@ -105,13 +138,17 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         Files.deleteIfExists(file);
         send("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
         click(button);
-        await("the download of " + name, () -> Files.exists(file) && !Files.exists(directory.resolve(name + ".crdownload")));
+        await(
+                "the download of " + name,
+                () -> Files.exists(file) && !Files.exists(directory.resolve(name + ".crdownload")));
         return file;
     }
 
     /** Presses a button that copies something, and returns the clipboard's content. */
     String copy(String button) {
-        send("Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
+        send(
+                "Browser.grantPermissions",
+                Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
         send("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
         value("navigator.clipboard.writeText('')");
         press(button);
@@ -121,13 +158,15 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Waits until the elements that the selector finds have exactly these texts. */
     void awaitTexts(String selector, String... texts) {
-        await("JSON.stringify([...document.querySelectorAll(" + quoted(selector) + ")].map(one => one.innerText.trim())) === JSON.stringify("
-                + JSON.valueToTree(texts) + ")");
+        await("JSON.stringify([...document.querySelectorAll(" + quoted(selector)
+                + ")].map(one => one.innerText.trim())) === JSON.stringify(" + JSON.valueToTree(texts) + ")");
     }
 
     /** Toggles the checkbox with exactly this label. */
     void toggle(String label) {
-        String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')].find(one => one.innerText.trim() === " + quoted(label) + ")";
+        String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')].find(one =>"
+                + " one.innerText.trim() === "
+                + quoted(label) + ")";
         await("Boolean(" + found + ")");
         value(found + ".click()");
     }
@@ -192,13 +231,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
             JsonNode parameters = received.path("params");
             switch (received.path("method").asText()) {
                 case "" -> pendingResponses.remove(received.path("id").asInt()).complete(received);
-                case "Runtime.exceptionThrown" -> errors.add(parameters.path("exceptionDetails").toString());
+                case "Runtime.exceptionThrown" ->
+                    errors.add(parameters.path("exceptionDetails").toString());
                 case "Log.entryAdded" -> {
                     if (parameters.path("entry").path("level").asText().equals("error")) {
                         errors.add(parameters.path("entry").toString());
                     }
                 }
-                default -> { }
+                default -> {}
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -212,7 +252,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Evaluates the expression in the page, and awaits the result if it is a promise. */
     JsonNode value(String expression) {
-        JsonNode response = send("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
+        JsonNode response =
+                send("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
         if (response.has("exceptionDetails")) {
             throw new AssertionError(expression + ": " + response.get("exceptionDetails"));
         }
@@ -223,7 +264,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         try {
             await(expression, () -> value(expression).asBoolean());
         } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "; the page shows: " + value("(document.body?.innerText ?? '')").asText() + errors, e);
+            throw new AssertionError(
+                    e.getMessage() + "; the page shows: "
+                            + value("(document.body?.innerText ?? '')").asText() + errors,
+                    e);
         }
     }
 
@@ -245,8 +289,12 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     void press(String text) {
         awaitFrame();
         value(button(text) + ".focus()");
-        send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13, "text", "\r"));
-        send("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
+        send(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyDown", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13, "text", "\r"));
+        send(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
     }
 
     /** The page renders once per frame, so a dialog that the last click opened exists after this call. */
@@ -255,8 +303,11 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     private String button(String text) {
-        String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('button, a, summary')]"
-                + ".find(one => !one.disabled && one.checkVisibility() && [one.innerText.trim().split('\\n')[0], one.ariaLabel].includes(" + quoted(text) + "))";
+        String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('button, a,"
+                + " summary')].find(one => !one.disabled && one.checkVisibility() &&"
+                + " [one.innerText.trim().split('\\n"
+                + "')[0], one.ariaLabel].includes("
+                + quoted(text) + "))";
         await(found + " !== undefined");
         return found;
     }
@@ -266,7 +317,9 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         List<String> found = new ArrayList<>();
         for (JsonNode node : send("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
             String role = node.path("role").path("value").asText();
-            if (!node.path("ignored").asBoolean() && INTERACTIVE_ROLES.contains(role) && node.path("name").path("value").asText().isBlank()) {
+            if (!node.path("ignored").asBoolean()
+                    && INTERACTIVE_ROLES.contains(role)
+                    && node.path("name").path("value").asText().isBlank()) {
                 found.add(role + " " + node.path("properties"));
             }
         }
@@ -277,7 +330,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     void type(String label, String text) {
         awaitFrame();
         String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')]"
-                + ".find(one => one.checkVisibility() && one.innerText.trim().startsWith(" + quoted(label) + "))?.control";
+                + ".find(one => one.checkVisibility() && one.innerText.trim().startsWith(" + quoted(label)
+                + "))?.control";
         await("Boolean(" + found + ")");
         value(found + ".focus()");
         value(found + ".select?.()");
@@ -287,28 +341,42 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     /** Selects a value in the list whose label starts with the given text. */
     void choose(String label, String value) {
         String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')]"
-                + ".find(one => one.checkVisibility() && one.innerText.trim().startsWith(" + quoted(label) + "))?.control";
+                + ".find(one => one.checkVisibility() && one.innerText.trim().startsWith(" + quoted(label)
+                + "))?.control";
         await("Boolean(" + found + ")");
-        value("{const list = " + found + "; list.value = " + quoted(value) + "; list.dispatchEvent(new Event('change', {bubbles: true}))}");
+        value("{const list = " + found + "; list.value = " + quoted(value)
+                + "; list.dispatchEvent(new Event('change', {bubbles: true}))}");
     }
 
     /** Selects a file in the page's file input. */
     void selectFile(Path file) {
         await("document.querySelector('input[type=file]') !== null");
-        String field = send("Runtime.evaluate", Map.of("expression", "document.querySelector('input[type=file]')")).path("result").path("objectId").asText();
+        String field = send("Runtime.evaluate", Map.of("expression", "document.querySelector('input[type=file]')"))
+                .path("result")
+                .path("objectId")
+                .asText();
         send("DOM.setFileInputFiles", Map.of("files", List.of(file.toString()), "objectId", field));
     }
 
     void resize(int width, int height) {
-        send("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
+        send(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
     }
 
     void setColorScheme(boolean dark) {
-        send("Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
+        send(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
     }
 
     void saveScreenshot(Path file) throws IOException {
-        Files.write(file, Base64.getDecoder().decode(send("Page.captureScreenshot", Map.of("format", "png")).path("data").asText()));
+        Files.write(
+                file,
+                Base64.getDecoder()
+                        .decode(send("Page.captureScreenshot", Map.of("format", "png"))
+                                .path("data")
+                                .asText()));
     }
 
     /**

@@ -59,6 +59,7 @@ class ClusterFaultsIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
+
     private final List<Integer> ports = new ArrayList<>();
     private final List<Millrace> nodes = new ArrayList<>();
 
@@ -82,7 +83,9 @@ class ClusterFaultsIT {
                         workload.createTopic();
                     }
                     Map<TopicPartition, Long> confirmed = workload.confirmedOffsets();
-                    Fault next = fault < Fault.values().length ? Fault.values()[fault] : Fault.values()[random.nextInt(Fault.values().length)];
+                    Fault next = fault < Fault.values().length
+                            ? Fault.values()[fault]
+                            : Fault.values()[random.nextInt(Fault.values().length)];
                     faults.merge(next, 1, Integer::sum);
                     int node = random.nextInt(NODES);
                     System.out.println((fault + 1) + ": " + next + " of node " + (node + 1));
@@ -106,7 +109,10 @@ class ClusterFaultsIT {
     private void startCluster() {
         for (int node = 0; node < NODES; node++) {
             ports.add(Millrace.freePort());
-            nodes.add(Millrace.startOn(ports.get(node), data(node), node == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
+            nodes.add(Millrace.startOn(
+                    ports.get(node),
+                    data(node),
+                    node == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
         }
     }
 
@@ -114,7 +120,8 @@ class ClusterFaultsIT {
         return directory.resolve("node-" + node);
     }
 
-    private void inject(Fault fault, int node, CrashWorkload workload, OperatorActions operator, Random random) throws Exception {
+    private void inject(Fault fault, int node, CrashWorkload workload, OperatorActions operator, Random random)
+            throws Exception {
         switch (fault) {
             case KILL -> {
                 nodes.get(node).kill();
@@ -130,7 +137,8 @@ class ClusterFaultsIT {
                 nodes.get(node).signal("STOP");
                 try {
                     workload.awaitProgress();
-                    LockSupport.parkNanos(Duration.ofMillis(2_500 + random.nextInt(3_000)).toNanos());
+                    LockSupport.parkNanos(
+                            Duration.ofMillis(2_500 + random.nextInt(3_000)).toNanos());
                 } finally {
                     nodes.get(node).signal("CONT");
                 }
@@ -166,8 +174,16 @@ class ClusterFaultsIT {
                 nodes.get(node).kill();
                 operator.unregister(node + 1);
                 OperatorActions.delete(data(node));
-                nodes.set(node, Millrace.startOn(ports.get(node), data(node),
-                        List.of("--join", nodes.get((node + 1) % NODES).bootstrap(), "--set", "node.id=" + (node + 1))));
+                nodes.set(
+                        node,
+                        Millrace.startOn(
+                                ports.get(node),
+                                data(node),
+                                List.of(
+                                        "--join",
+                                        nodes.get((node + 1) % NODES).bootstrap(),
+                                        "--set",
+                                        "node.id=" + (node + 1))));
                 operator.awaitFullReplication();
             }
             case MOVE -> {

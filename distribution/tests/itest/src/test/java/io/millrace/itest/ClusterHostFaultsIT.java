@@ -1,6 +1,5 @@
 package io.millrace.itest;
 
-
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.file.Files;
@@ -54,6 +53,7 @@ class ClusterHostFaultsIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
+
     private final List<LoopDisk> disks = new ArrayList<>();
     private final List<Millrace> nodes = new ArrayList<>();
 
@@ -73,13 +73,16 @@ class ClusterHostFaultsIT {
                     long deadline = System.nanoTime() + MAX_DURATION.toNanos();
                     for (int fault = 0; fault < FAULTS && System.nanoTime() < deadline; fault++) {
                         workload.awaitProgress();
-                        LockSupport.parkNanos(random.nextLong(Duration.ofMillis(700).toNanos()));
+                        LockSupport.parkNanos(
+                                random.nextLong(Duration.ofMillis(700).toNanos()));
                         workload.createTopic();
                         Map<TopicPartition, Long> confirmed = workload.confirmedOffsets();
-                        Fault next = Fault.values()[fault < Fault.values().length ? fault : random.nextInt(Fault.values().length)];
+                        Fault next = Fault.values()[
+                                fault < Fault.values().length ? fault : random.nextInt(Fault.values().length)];
                         faults.merge(next, 1, Integer::sum);
                         int host = random.nextInt(HOSTS);
-                        System.out.println(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + (fault + 1) + ": " + next + " of host " + host);
+                        System.out.println(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " "
+                                + (fault + 1) + ": " + next + " of host " + host);
                         inject(next, host, network, workload, Duration.ofMillis(random.nextInt(5_000)));
                         workload.assertTopicsAndOffsetsAreThere(confirmed);
                     }
@@ -99,7 +102,10 @@ class ClusterHostFaultsIT {
     private void startCluster(HostNetwork network) throws Exception {
         for (int host = 0; host < HOSTS; host++) {
             disks.add(LoopDisk.create(Files.createDirectories(directory.resolve("host-" + host)), TESTED, DISK_BYTES));
-            nodes.add(start(network, host, host == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
+            nodes.add(start(
+                    network,
+                    host,
+                    host == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
         }
     }
 
@@ -107,7 +113,8 @@ class ClusterHostFaultsIT {
         return Millrace.startAt(network.host(host), PORT, disks.get(host).path().resolve("data"), directory, options);
     }
 
-    private void inject(Fault fault, int host, HostNetwork network, CrashWorkload workload, Duration extraTime) throws Throwable {
+    private void inject(Fault fault, int host, HostNetwork network, CrashWorkload workload, Duration extraTime)
+            throws Throwable {
         switch (fault) {
             case POWER_LOSS -> {
                 cutPower(host);
@@ -154,7 +161,8 @@ class ClusterHostFaultsIT {
                 for (int each = 0; each < HOSTS; each++) {
                     int starting = each;
                     disks.get(each).restorePower();
-                    starts.add(Thread.ofPlatform().start(() -> nodes.set(starting, start(network, starting, List.of()))));
+                    starts.add(Thread.ofPlatform()
+                            .start(() -> nodes.set(starting, start(network, starting, List.of()))));
                 }
                 for (Thread start : starts) {
                     start.join();

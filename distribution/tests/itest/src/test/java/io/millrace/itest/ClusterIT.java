@@ -32,44 +32,82 @@ class ClusterIT {
         Path early = PluginFile.sample("1").writeTo(directory.resolve("early-1.0.0.jar"));
         Path late = PluginFile.sample("1").writeTo(directory.resolve("late-1.0.0.jar"));
         try (Millrace first = Millrace.start(directory.resolve("a"))) {
-            assertThat(first.get("/status").has("nodes")).as("a single node lists no nodes").isFalse();
-            assertSucceeds("plugin", "install", early.toString(), "--data", directory.resolve("a").toString());
+            assertThat(first.get("/status").has("nodes"))
+                    .as("a single node lists no nodes")
+                    .isFalse();
+            assertSucceeds(
+                    "plugin",
+                    "install",
+                    early.toString(),
+                    "--data",
+                    directory.resolve("a").toString());
             try (Millrace second = Millrace.start(directory.resolve("b"), "--join", first.bootstrap())) {
-                awaitStatus(List.of(first, second), "both nodes", status -> live(status) == 2 && addresses(status) == 2);
+                awaitStatus(
+                        List.of(first, second), "both nodes", status -> live(status) == 2 && addresses(status) == 2);
                 assertThat(second.awaitPlugin("early")).isEqualTo("1.0.0");
                 // The command returns once the plugin is on all nodes.
-                assertSucceeds("plugin", "install", late.toString(), "--data", directory.resolve("b").toString());
+                assertSucceeds(
+                        "plugin",
+                        "install",
+                        late.toString(),
+                        "--data",
+                        directory.resolve("b").toString());
                 assertThat(first.get("/plugins/late").path("state").asText()).isEqualTo("ACTIVE");
                 int kafka;
                 try (Millrace third = Millrace.start(directory.resolve("c"), "--join", second.bootstrap())) {
                     kafka = third.kafkaPort();
                     assertThat(third.awaitPlugin("early")).isEqualTo("1.0.0");
                     assertThat(third.awaitPlugin("late")).isEqualTo("1.0.0");
-                    awaitStatus(List.of(first, second, third), "all nodes",
-                            status -> live(status) == 3 && status.path("state").asText().equals("OK"));
+                    awaitStatus(
+                            List.of(first, second, third),
+                            "all nodes",
+                            status -> live(status) == 3
+                                    && status.path("state").asText().equals("OK"));
                     createTopic(first);
                     third.kill();
                 }
-                awaitStatus(List.of(first, second), "the killed node to be reported", status -> live(status) == 2 && status.path("state").asText().equals("DEGRADED")
-                        && status.path("health").toString().contains("node 3 (127.0.0.1:" + kafka + ") is gone since "));
-                second.await("under-replicated partitions to be reported", TIMEOUT,
+                awaitStatus(
+                        List.of(first, second),
+                        "the killed node to be reported",
+                        status -> live(status) == 2
+                                && status.path("state").asText().equals("DEGRADED")
+                                && status.path("health")
+                                        .toString()
+                                        .contains("node 3 (127.0.0.1:" + kafka + ") is gone since "));
+                second.await(
+                        "under-replicated partitions to be reported",
+                        TIMEOUT,
                         () -> sum(first, second, "kafka_server_replicamanager_underreplicatedpartitions") > 0);
-                assertThat(sum(first, second, "kafka_controller_kafkacontroller_activecontrollercount")).isEqualTo(1);
-                assertThat(sum(first, second, "kafka_controller_kafkacontroller_offlinepartitionscount")).isZero();
-                assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount")).as("both nodes report the fenced broker").isEqualTo(2);
-                Result reported = Millrace.command(TIMEOUT, "status", "--data", directory.resolve("b").toString());
+                assertThat(sum(first, second, "kafka_controller_kafkacontroller_activecontrollercount"))
+                        .isEqualTo(1);
+                assertThat(sum(first, second, "kafka_controller_kafkacontroller_offlinepartitionscount"))
+                        .isZero();
+                assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount"))
+                        .as("both nodes report the fenced broker")
+                        .isEqualTo(2);
+                Result reported = Millrace.command(
+                        TIMEOUT, "status", "--data", directory.resolve("b").toString());
                 assertThat(reported.exitCode()).as(reported.output()).isEqualTo(3);
-                assertThat(reported.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
+                assertThat(reported.output())
+                        .contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
                         .containsPattern(TOPIC + " +0 +\\S+ +\\[[0-9, ]*3");
-                assertSucceeds("plugin", "remove", "early", "--data", directory.resolve("a").toString());
+                assertSucceeds(
+                        "plugin",
+                        "remove",
+                        "early",
+                        "--data",
+                        directory.resolve("a").toString());
                 deleteTopic(first);
                 createTopic(first);
                 try (Millrace third = Millrace.startOn(kafka, directory.resolve("c"))) {
                     // Plugins start in the order of their names.
                     assertThat(third.awaitPlugin("late")).isEqualTo("1.0.0");
                     third.await("the removed plugin to disappear", TIMEOUT, () -> !third.answers("/plugins/early"));
-                    awaitStatus(List.of(first, second, third), "the recreated topic to have all replicas",
-                            status -> live(status) == 3 && status.path("state").asText().equals("OK"));
+                    awaitStatus(
+                            List.of(first, second, third),
+                            "the recreated topic to have all replicas",
+                            status -> live(status) == 3
+                                    && status.path("state").asText().equals("OK"));
                 }
             }
         }
@@ -77,7 +115,9 @@ class ClusterIT {
 
     private static void createTopic(Millrace node) throws ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap(), Map.of()))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, Optional.of(3), Optional.empty()))).all().get();
+            admin.createTopics(List.of(new NewTopic(TOPIC, Optional.of(3), Optional.empty())))
+                    .all()
+                    .get();
         }
     }
 

@@ -32,38 +32,40 @@ class CommandLineIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     /** Examples for the commands that the page leaves to {@code --help}. They run after the page's examples. */
     private static final String EXTRA_EXAMPLES = """
-            ```
-            $ millrace topic delete orders
-            deleted orders
-            $ millrace connector types
-            ...org.apache.kafka.connect.file.FileStreamSourceConnector  source...
-            $ millrace connector create more connector.class=FileStreamSource file=notes.txt topic=more
-            created more
-            $ millrace connector pause more
-            pausing more
-            $ millrace connector restart more --json
-            {"name":"more","restarting":true}
-            $ millrace connector status more
-            more: ...
-            $ millrace job create words WordCount
-            created words...
-            $ millrace job restart words
-            restarting words
-            $ millrace job list
-            NAME ...words ...
-            $ millrace plugin list --json
-            [ {...connect-file...} ]
-            $ millrace plugin events
-            ...connect-file 4.3.1: done...
-            $ . <(millrace completion bash); complete -p millrace
-            complete -o default -F _complete_millrace millrace
-            $ millrace version
-            Millrace ...
-            ```
-            """;
+        ```
+        $ millrace topic delete orders
+        deleted orders
+        $ millrace connector types
+        ...org.apache.kafka.connect.file.FileStreamSourceConnector  source...
+        $ millrace connector create more connector.class=FileStreamSource file=notes.txt topic=more
+        created more
+        $ millrace connector pause more
+        pausing more
+        $ millrace connector restart more --json
+        {"name":"more","restarting":true}
+        $ millrace connector status more
+        more: ...
+        $ millrace job create words WordCount
+        created words...
+        $ millrace job restart words
+        restarting words
+        $ millrace job list
+        NAME ...words ...
+        $ millrace plugin list --json
+        [ {...connect-file...} ]
+        $ millrace plugin events
+        ...connect-file 4.3.1: done...
+        $ . <(millrace completion bash); complete -p millrace
+        complete -o default -F _complete_millrace millrace
+        $ millrace version
+        Millrace ...
+        ```
+        """;
     /** Commands that other tests cover. */
-    private static final String TESTED_ELSEWHERE = "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|"
-            + "plugin (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
+    private static final String TESTED_ELSEWHERE =
+            "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|plugin"
+                    + " (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
+
     private static final Pattern COMPLETION_FUNCTION = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
 
     @TempDir
@@ -72,9 +74,9 @@ class CommandLineIT {
     @BeforeEach
     void installCommand() throws IOException {
         Path command = Files.writeString(directory.resolve("millrace"), """
-                #!/bin/sh
-                exec '%s/bin/millrace' "$@"
-                """.formatted(Millrace.home()));
+            #!/bin/sh
+            exec '%s/bin/millrace' "$@"
+            """.formatted(Millrace.home()));
         assertThat(command.toFile().setExecutable(true)).isTrue();
     }
 
@@ -82,25 +84,37 @@ class CommandLineIT {
     void everyExampleOfTheCommandsPageDoesWhatThePageShows() throws Exception {
         Files.writeString(directory.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
         packWordCount();
-        try (Millrace millrace = Millrace.start(directory.resolve("data")); UserRepository repository = UserRepository.start(directory)) {
-            repository.publish("org.apache.kafka", "connect-file", "4.3.1", Path.of("target", "plugins", "connect-file.jar"));
+        try (Millrace millrace = Millrace.start(directory.resolve("data"));
+                UserRepository repository = UserRepository.start(directory)) {
+            repository.publish(
+                    "org.apache.kafka", "connect-file", "4.3.1", Path.of("target", "plugins", "connect-file.jar"));
             Map<String, String> environment = Map.of("localhost:9092", millrace.bootstrap());
-            List<PageExample> examples = new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/command-line.md"))));
+            List<PageExample> examples =
+                    new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/command-line.md"))));
             examples.addAll(PageExample.of(EXTRA_EXAMPLES));
             run(examples, repository.environment(), environment);
-            assertThat(commands()).isNotEmpty().allSatisfy(command -> assertThat(examples).extracting(PageExample::command)
-                    .anyMatch(example -> example.contains("millrace " + command + " ") || example.endsWith("millrace " + command)));
+            assertThat(commands())
+                    .isNotEmpty()
+                    .allSatisfy(command -> assertThat(examples)
+                            .extracting(PageExample::command)
+                            .anyMatch(example -> example.contains("millrace " + command + " ")
+                                    || example.endsWith("millrace " + command)));
         }
     }
 
     /** Lists the commands that need an example, taken from the shell completion script. */
     private List<String> commands() throws IOException, InterruptedException {
-        return COMPLETION_FUNCTION.matcher(Millrace.command(TIMEOUT, "completion", "bash").output()).results().map(found -> found.group(1).replace('_', ' '))
-                .filter(command -> !command.matches(TESTED_ELSEWHERE)).toList();
+        return COMPLETION_FUNCTION
+                .matcher(Millrace.command(TIMEOUT, "completion", "bash").output())
+                .results()
+                .map(found -> found.group(1).replace('_', ' '))
+                .filter(command -> !command.matches(TESTED_ELSEWHERE))
+                .toList();
     }
 
     /** @param replacements maps text on the page to its value in this test */
-    private void run(List<PageExample> examples, Map<String, String> environment, Map<String, String> replacements) throws Exception {
+    private void run(List<PageExample> examples, Map<String, String> environment, Map<String, String> replacements)
+            throws Exception {
         assertThat(examples).isNotEmpty();
         for (PageExample example : examples) {
             String command = example.command();
@@ -109,38 +123,62 @@ class CommandLineIT {
             }
             Path output = directory.resolve("output");
             Path errors = directory.resolve("errors");
-            ProcessBuilder builder = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", command).directory(directory.toFile())
-                    .redirectOutput(output.toFile()).redirectError(errors.toFile());
+            ProcessBuilder builder = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", command)
+                    .directory(directory.toFile())
+                    .redirectOutput(output.toFile())
+                    .redirectError(errors.toFile());
             builder.environment().putAll(environment());
             builder.environment().putAll(environment);
             Process process = builder.start();
             process.getOutputStream().close();
-            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("%s exits", command).isTrue();
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as("%s exits", command)
+                    .isTrue();
             boolean succeeded = process.exitValue() == 0;
             String printed = Files.readString(succeeded ? output : errors, StandardCharsets.UTF_8);
             if (example.printed() == null || example.printed().equals("...")) {
                 assertThat(succeeded).as("%s: %s", command, printed).isTrue();
             } else {
-                assertThat(example.prints(printed)).as("%s%nprints%n%s%nand not%n%s", command, printed, example.printed()).isTrue();
+                assertThat(example.prints(printed))
+                        .as("%s%nprints%n%s%nand not%n%s", command, printed, example.printed())
+                        .isTrue();
             }
         }
     }
 
     private Map<String, String> environment() {
-        return Map.of("PATH", directory + ":" + System.getenv("PATH"), "XDG_STATE_HOME", directory.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "");
+        return Map.of(
+                "PATH",
+                directory + ":" + System.getenv("PATH"),
+                "XDG_STATE_HOME",
+                directory.resolve("state").toString(),
+                "MILLRACE_URL",
+                "",
+                "MILLRACE_DATA",
+                "");
     }
 
     /** Builds the first job on the page about stream jobs. */
     private void packWordCount() throws IOException {
         String page = Files.readString(PROJECT.resolve("docs/streams.md"));
-        String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1)).findFirst().orElseThrow();
+        String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL)
+                .matcher(page)
+                .results()
+                .map(block -> block.group(1))
+                .findFirst()
+                .orElseThrow();
         Files.writeString(directory.resolve("WordCount.java"), source);
         tool("javac", "-d", "classes", "-cp", System.getProperty("java.class.path"), "WordCount.java");
         tool("jar", "--create", "--file", "wordcount-1.0.0.jar", "-C", "classes", ".");
     }
 
     private void tool(String name, String... arguments) {
-        String[] resolved = Stream.of(arguments).map(word -> word.matches("classes|.*\\.java|wordcount.*") ? directory.resolve(word).toString() : word).toArray(String[]::new);
-        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, resolved)).isZero();
+        String[] resolved = Stream.of(arguments)
+                .map(word -> word.matches("classes|.*\\.java|wordcount.*")
+                        ? directory.resolve(word).toString()
+                        : word)
+                .toArray(String[]::new);
+        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, resolved))
+                .isZero();
     }
 }

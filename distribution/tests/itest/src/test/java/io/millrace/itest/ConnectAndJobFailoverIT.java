@@ -51,27 +51,29 @@ class ConnectAndJobFailoverIT {
     private static final int KILLS = Integer.getInteger("millrace.duties.kills", 1);
     /** Programs with several partitions: one on the platform's own engine, one on Kafka Streams itself. */
     private static final String SPREAD = "count";
+
     private static final String HOSTED = "tumbling";
     private static final String DIGITS = """
-            import io.millrace.streams.*;
-            import java.util.Map;
-            import org.apache.kafka.common.serialization.Serdes;
+        import io.millrace.streams.*;
+        import java.util.Map;
+        import org.apache.kafka.common.serialization.Serdes;
 
-            public final class Digits implements StreamJob {
-                @Override public String name() { return "last-digits"; }
+        public final class Digits implements StreamJob {
+            @Override public String name() { return "last-digits"; }
 
-                @Override public void define(StreamsBuilder builder, Map<String, String> config) {
-                    builder.stream("lines", Consumed.with(Serdes.String(), Serdes.String()))
-                            .groupBy((key, line) -> line.substring(line.length() - 1), Grouped.with("digits", Serdes.String(), Serdes.String()))
-                            .count(Materialized.with("counts", Serdes.String(), Serdes.Long()))
-                            .toStream().map((digit, count) -> KeyValue.pair(digit, digit + " " + count))
-                            .to("digits", Produced.with(Serdes.String(), Serdes.String()));
-                }
+            @Override public void define(StreamsBuilder builder, Map<String, String> config) {
+                builder.stream("lines", Consumed.with(Serdes.String(), Serdes.String()))
+                        .groupBy((key, line) -> line.substring(line.length() - 1), Grouped.with("digits", Serdes.String(), Serdes.String()))
+                        .count(Materialized.with("counts", Serdes.String(), Serdes.Long()))
+                        .toStream().map((digit, count) -> KeyValue.pair(digit, digit + " " + count))
+                        .to("digits", Produced.with(Serdes.String(), Serdes.String()));
             }
-            """;
+        }
+        """;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
+
     private final List<Millrace> nodes = new ArrayList<>();
 
     @Test
@@ -85,11 +87,19 @@ class ConnectAndJobFailoverIT {
         PluginFile.of(Measured.class).writeTo(plugins.resolve("measured-1.0.0.jar"));
         try {
             for (int node = 0; node < NODES; node++) {
-                nodes.add(start(node, node == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
+                nodes.add(start(
+                        node,
+                        node == 0
+                                ? List.of()
+                                : List.of("--join", nodes.getFirst().bootstrap())));
             }
             String bootstrap = nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(","));
             try (Admin admin = Admin.create(ClientSettings.of(bootstrap, Map.of("metadata.max.age.ms", "500")))) {
-                admin.createTopics(Stream.of("lines", "digits", "word-counts").map(topic -> new NewTopic(topic, 1, (short) -1)).toList()).all().get();
+                admin.createTopics(Stream.of("lines", "digits", "word-counts")
+                                .map(topic -> new NewTopic(topic, 1, (short) -1))
+                                .toList())
+                        .all()
+                        .get();
                 admin.createTopics(SpreadEvents.topics(SPREAD, HOSTED)).all().get();
                 Millrace first = onlyNode("connectors", ConnectAndJobFailoverIT::runsConnectors);
                 connectors.source(first, "lines", "\"pause.ms\": \"4\",");
@@ -99,7 +109,9 @@ class ConnectAndJobFailoverIT {
                 nodes.get(1).send("POST", "/jobs", measured(SPREAD, "auto"));
                 nodes.get(2).send("POST", "/jobs", measured(HOSTED, "kafka-streams"));
                 SpreadEvents events = new SpreadEvents(bootstrap);
-                try (events; TopicTail lines = new TopicTail(bootstrap, "lines"); TopicTail digits = new TopicTail(bootstrap, "digits");
+                try (events;
+                        TopicTail lines = new TopicTail(bootstrap, "lines");
+                        TopicTail digits = new TopicTail(bootstrap, "digits");
                         TopicTail words = new TopicTail(bootstrap, "word-counts")) {
                     awaitBeyond(500, lines, digits, words);
                     awaitSpread();
@@ -118,14 +130,17 @@ class ConnectAndJobFailoverIT {
     }
 
     private Millrace start(int node, List<String> options) {
-        List<String> command = new ArrayList<>(List.of("start", "--plugins", directory.resolve("plugins").toString()));
+        List<String> command = new ArrayList<>(
+                List.of("start", "--plugins", directory.resolve("plugins").toString()));
         command.addAll(options);
         Millrace started = Millrace.fork(directory.resolve("node-" + node), command.toArray(String[]::new));
         started.await("node " + node + " to be ready", Duration.ofSeconds(60), () -> started.answers("/status"));
         return started;
     }
 
-    private void killConnectLeader(DiaryConnectors connectors, Admin admin, TopicTail lines, TopicTail digits, TopicTail words) throws Exception {
+    private void killConnectLeader(
+            DiaryConnectors connectors, Admin admin, TopicTail lines, TopicTail digits, TopicTail words)
+            throws Exception {
         awaitReplicas(admin);
         Millrace running = onlyNode("connectors", ConnectAndJobFailoverIT::runsConnectors);
         int node = nodes.indexOf(running);
@@ -133,12 +148,18 @@ class ConnectAndJobFailoverIT {
         running.kill();
         long killed = System.nanoTime();
         awaitCluster("the source to start again", () -> connectors.starts("lines", "task") > starts);
-        String start = connectors.diary("lines").stream().filter(line -> line.startsWith("task")).toList().getLast();
+        String start = connectors.diary("lines").stream()
+                .filter(line -> line.startsWith("task"))
+                .toList()
+                .getLast();
         long from = Long.parseLong(start.substring(start.lastIndexOf(' ') + 1));
         awaitBeyond(from + 1, lines, digits, words);
-        System.out.printf("after the node with the connectors died: source after %d ms, job after %d ms, job of Kafka Streams after %d ms%n",
+        System.out.printf(
+                "after the node with the connectors died: source after %d ms, job after %d ms, job of Kafka Streams"
+                        + " after %d ms%n",
                 millisUntil(killed, lines, line -> number(line) >= from),
-                millisUntil(killed, digits, new Sum(from)), millisUntil(killed, words, count -> Long.parseLong(count) > from + 1));
+                millisUntil(killed, digits, new Sum(from)),
+                millisUntil(killed, words, count -> Long.parseLong(count) > from + 1));
         nodes.set(node, start(node, List.of()));
         awaitSpread();
     }
@@ -154,8 +175,12 @@ class ConnectAndJobFailoverIT {
             awaitCluster("all nodes to have tasks of " + job, () -> {
                 for (Millrace node : nodes) {
                     JsonNode status = node.get("/jobs/" + job);
-                    List<Integer> tasks = status.path("nodes").findValues("tasks").stream().map(JsonNode::asInt).toList();
-                    if (!tasks.equals(List.of(2, 2, 2)) || status.path("tasks").asInt() != SpreadEvents.PARTITIONS || !status.path("state").asText().equals("RUNNING")) {
+                    List<Integer> tasks = status.path("nodes").findValues("tasks").stream()
+                            .map(JsonNode::asInt)
+                            .toList();
+                    if (!tasks.equals(List.of(2, 2, 2))
+                            || status.path("tasks").asInt() != SpreadEvents.PARTITIONS
+                            || !status.path("state").asText().equals("RUNNING")) {
                         return false;
                     }
                 }
@@ -166,13 +191,18 @@ class ConnectAndJobFailoverIT {
 
     private void assertExactlyOnce(SpreadEvents events) throws Exception {
         for (String job : List.of(SPREAD, HOSTED)) {
-            awaitCluster("all events to be counted by " + job, () -> events.counted(job).equals(events.sent()));
+            awaitCluster(
+                    "all events to be counted by " + job,
+                    () -> events.counted(job).equals(events.sent()));
             System.out.printf("longest gap in each partition's results, job %s: %s ms%n", job, events.maxGaps(job));
         }
         // Every node answers, whichever one owns the key.
         for (Millrace node : nodes) {
             for (Map.Entry<String, Long> sent : events.sent().entrySet()) {
-                assertThat(node.get("/jobs/" + SPREAD + "/stores/counts?key=" + sent.getKey()).path("value").asLong()).isEqualTo(sent.getValue());
+                assertThat(node.get("/jobs/" + SPREAD + "/stores/counts?key=" + sent.getKey())
+                                .path("value")
+                                .asLong())
+                        .isEqualTo(sent.getValue());
             }
         }
     }
@@ -180,8 +210,12 @@ class ConnectAndJobFailoverIT {
     /** Waits until all nodes are in the ISR of every partition, so that another node may be killed. */
     private void awaitReplicas(Admin admin) {
         awaitCluster("all partitions to be on all nodes", () -> {
-            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-            return admin.describeTopics(topics).allTopicNames().get().values().stream().map(TopicDescription::partitions).flatMap(List::stream)
+            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .get();
+            return admin.describeTopics(topics).allTopicNames().get().values().stream()
+                    .map(TopicDescription::partitions)
+                    .flatMap(List::stream)
                     .allMatch(partition -> partition.isr().size() == NODES);
         });
     }
@@ -189,12 +223,20 @@ class ConnectAndJobFailoverIT {
     /** Moves the leader of every partition, including the coordinators' partitions, while transactions are open. */
     private static void moveLeaders(Admin admin) throws Exception {
         Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
-        Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-        admin.describeTopics(topics).allTopicNames().get().forEach((topic, description) -> description.partitions().forEach(partition -> {
-            List<Integer> replicas = new ArrayList<>(partition.replicas().stream().map(Node::id).toList());
-            Collections.rotate(replicas, 1);
-            moves.put(new TopicPartition(topic, partition.partition()), Optional.of(new NewPartitionReassignment(replicas)));
-        }));
+        Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
+        admin.describeTopics(topics)
+                .allTopicNames()
+                .get()
+                .forEach((topic, description) -> description.partitions().forEach(partition -> {
+                    List<Integer> replicas = new ArrayList<>(
+                            partition.replicas().stream().map(Node::id).toList());
+                    Collections.rotate(replicas, 1);
+                    moves.put(
+                            new TopicPartition(topic, partition.partition()),
+                            Optional.of(new NewPartitionReassignment(replicas)));
+                }));
         admin.alterPartitionReassignments(moves).all().get();
         admin.electLeaders(ElectionType.PREFERRED, moves.keySet()).partitions().get();
     }
@@ -204,9 +246,14 @@ class ConnectAndJobFailoverIT {
         awaitCluster("more than " + count + " lines", () -> !lines.last().isEmpty() && number(lines.last()) >= count);
         awaitCluster("more than " + count + " lines to be counted by the platform's own engine", () -> {
             Sum sum = new Sum(count);
-            return List.copyOf(digits.lines()).stream().map(TopicTail.Line::value).filter(sum).findFirst().isPresent();
+            return List.copyOf(digits.lines()).stream()
+                    .map(TopicTail.Line::value)
+                    .filter(sum)
+                    .findFirst()
+                    .isPresent();
         });
-        awaitCluster("more than " + count + " lines to be counted by Kafka Streams",
+        awaitCluster(
+                "more than " + count + " lines to be counted by Kafka Streams",
                 () -> List.copyOf(words.lines()).stream().anyMatch(line -> Long.parseLong(line.value()) > count + 1));
     }
 
@@ -236,36 +283,65 @@ class ConnectAndJobFailoverIT {
     }
 
     private static long millisUntil(long nanos, TopicTail tail, Predicate<String> first) {
-        TopicTail.Line found = List.copyOf(tail.lines()).stream().filter(line -> first.test(line.value())).findFirst().orElseThrow();
+        TopicTail.Line found = List.copyOf(tail.lines()).stream()
+                .filter(line -> first.test(line.value()))
+                .findFirst()
+                .orElseThrow();
         return (found.atNanos() - nanos) / 1_000_000;
     }
 
     private void assertExactlyOnce(DiaryConnectors connectors, String bootstrap) throws Exception {
         Millrace running = onlyNode("connectors", ConnectAndJobFailoverIT::runsConnectors);
         running.send("PUT", "/connectors/lines/stop", null);
-        awaitCluster("the source to stop", () -> running.get("/connectors/lines/status").at("/connector/state").asText().equals("STOPPED"));
+        awaitCluster(
+                "the source to stop",
+                () -> running.get("/connectors/lines/status")
+                        .at("/connector/state")
+                        .asText()
+                        .equals("STOPPED"));
         List<String> lines = TopicTail.committed(bootstrap, "lines");
-        assertThat(lines).isEqualTo(IntStream.range(0, lines.size()).mapToObj(number -> "0:" + number).toList());
+        assertThat(lines)
+                .isEqualTo(IntStream.range(0, lines.size())
+                        .mapToObj(number -> "0:" + number)
+                        .toList());
 
-        Map<String, ToLongFunction<List<String>>> totals = Map.of("digits", counts -> {
-            Sum sum = new Sum(0);
-            counts.forEach(sum::test);
-            return sum.total();
-        }, "word-counts", counts -> counts.stream().mapToLong(Long::parseLong).max().orElse(0) - 1);
-        totals.forEach((topic, total) -> awaitCluster("all " + lines.size() + " lines to be counted in " + topic,
+        Map<String, ToLongFunction<List<String>>> totals = Map.of(
+                "digits",
+                counts -> {
+                    Sum sum = new Sum(0);
+                    counts.forEach(sum::test);
+                    return sum.total();
+                },
+                "word-counts",
+                counts -> counts.stream().mapToLong(Long::parseLong).max().orElse(0) - 1);
+        totals.forEach((topic, total) -> awaitCluster(
+                "all " + lines.size() + " lines to be counted in " + topic,
                 () -> total.applyAsLong(TopicTail.committed(bootstrap, topic)) >= lines.size()));
         // A repeated or decreasing count means that a record was not counted exactly once.
-        Map<Character, List<Long>> digits = TopicTail.committed(bootstrap, "digits").stream().collect(Collectors.groupingBy(digit -> digit.charAt(0),
-                Collectors.mapping(digit -> Long.parseLong(digit.substring(2)), Collectors.toList())));
-        digits.forEach((digit, counts) -> assertThat(counts).as("lines that end in %s", digit).isSorted().doesNotHaveDuplicates()
+        Map<Character, List<Long>> digits = TopicTail.committed(bootstrap, "digits").stream()
+                .collect(Collectors.groupingBy(
+                        digit -> digit.charAt(0),
+                        Collectors.mapping(digit -> Long.parseLong(digit.substring(2)), Collectors.toList())));
+        digits.forEach((digit, counts) -> assertThat(counts)
+                .as("lines that end in %s", digit)
+                .isSorted()
+                .doesNotHaveDuplicates()
                 .endsWith((lines.size() - digit + '9') / 10L));
         // Every line has the word 0 and a unique word. In the first line, that word is also 0.
-        List<Long> words = TopicTail.committed(bootstrap, "word-counts").stream().map(Long::parseLong).toList();
-        assertThat(words.stream().filter(count -> count > 1).toList()).isSorted().doesNotHaveDuplicates().endsWith(lines.size() + 1L);
-        assertThat(words.stream().filter(count -> count == 1).count()).isBetween(lines.size() - 1L, (long) lines.size());
+        List<Long> words = TopicTail.committed(bootstrap, "word-counts").stream()
+                .map(Long::parseLong)
+                .toList();
+        assertThat(words.stream().filter(count -> count > 1).toList())
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .endsWith(lines.size() + 1L);
+        assertThat(words.stream().filter(count -> count == 1).count())
+                .isBetween(lines.size() - 1L, (long) lines.size());
         Set<String> delivered = new HashSet<>();
         awaitCluster("the sink to have all lines", () -> {
-            connectors.diary("copy").stream().map(line -> line.substring(line.lastIndexOf(' ') + 1)).forEach(delivered::add);
+            connectors.diary("copy").stream()
+                    .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                    .forEach(delivered::add);
             return delivered.containsAll(lines);
         });
     }

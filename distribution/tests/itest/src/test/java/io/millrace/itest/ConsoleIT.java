@@ -26,7 +26,8 @@ class ConsoleIT {
         Optional<Path> program = Browser.executable();
         assumeTrue(program.isPresent(), "chromium is not on the PATH; install the Debian package chromium");
         Path lines = Files.writeString(directory.resolve("lines.txt"), "one\n" + MARKUP + "\n");
-        try (Millrace millrace = Millrace.start(directory.resolve("data")); Browser browser = Browser.open(program.get(), directory, millrace.url() + "/")) {
+        try (Millrace millrace = Millrace.start(directory.resolve("data"));
+                Browser browser = Browser.open(program.get(), directory, millrace.url() + "/")) {
             browser.awaitText("Nothing flows here yet");
 
             browser.click("Plugins");
@@ -53,7 +54,8 @@ class ConsoleIT {
             browser.click("Flow");
             browser.awaitText(" messages");
             Files.writeString(lines, "more\n".repeat(50), StandardOpenOption.APPEND);
-            browser.await("[...document.querySelectorAll('.figures text')].some(one => parseFloat(one.textContent) > 0)");
+            browser.await(
+                    "[...document.querySelectorAll('.figures text')].some(one => parseFloat(one.textContent) > 0)");
 
             browser.click("Topics");
             browser.click("lines");
@@ -61,7 +63,10 @@ class ConsoleIT {
             browser.awaitText(MARKUP);
 
             try (GroupReader reader = new GroupReader(millrace.bootstrap(), "readers", "lines")) {
-                millrace.await("the group to read all records", Duration.ofSeconds(20), () -> reader.values().size() == 3 && !reader.committed().isEmpty());
+                millrace.await(
+                        "the group to read all records",
+                        Duration.ofSeconds(20),
+                        () -> reader.values().size() == 3 && !reader.committed().isEmpty());
             }
             OtherGroup.join(millrace.kafkaPort(), "workers", "connect");
             browser.click("Consumers");
@@ -71,18 +76,43 @@ class ConsoleIT {
             browser.await("document.querySelector('dialog td.number') !== null");
             browser.click("Reset");
             browser.awaitText("Offsets of readers reset");
-            assertThat(millrace.get("/console/data/groups/readers").path("partitions").path(0).path("offset").asInt(-1)).isZero();
+            assertThat(millrace.get("/console/data/groups/readers")
+                            .path("partitions")
+                            .path(0)
+                            .path("offset")
+                            .asInt(-1))
+                    .isZero();
             resetOffsetsOfSeveralTopics(millrace, browser);
             readAndWriteAvro(millrace, browser);
-            for (String route : List.of("", "topics", "topics/lines", "topics/lines/settings", "groups/readers", "connectors/lines", "new/connector", "edit/connector/lines", "jobs",
-                    "plugins/sample", "access", "topics/lines/messages/0/1", "nodes")) {
+            for (String route : List.of(
+                    "",
+                    "topics",
+                    "topics/lines",
+                    "topics/lines/settings",
+                    "groups/readers",
+                    "connectors/lines",
+                    "new/connector",
+                    "edit/connector/lines",
+                    "jobs",
+                    "plugins/sample",
+                    "access",
+                    "topics/lines/messages/0/1",
+                    "nodes")) {
                 browser.value("document.querySelector('main > *').isOld = true; location.hash = '#/" + route + "'");
-                browser.await("!(document.querySelector('main > *') ?? {isOld: true}).isOld && !/Loading…|Please wait…/.test(document.body.innerText)");
-                assertThat(browser.value("document.activeElement.closest('main') !== null").asBoolean()).as("the focus is in the content of %s", route).isTrue();
+                browser.await("!(document.querySelector('main > *') ?? {isOld: true}).isOld && !/Loading…|Please"
+                        + " wait…/.test(document.body.innerText)");
+                assertThat(browser.value("document.activeElement.closest('main') !== null")
+                                .asBoolean())
+                        .as("the focus is in the content of %s", route)
+                        .isTrue();
                 assertThat(browser.unnamedElements()).as(route).isEmpty();
             }
-            assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/layout.js"))).asText()).isEmpty();
-            assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/units.js"))).asText()).isEmpty();
+            assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/layout.js")))
+                            .asText())
+                    .isEmpty();
+            assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/units.js")))
+                            .asText())
+                    .isEmpty();
             // Chromium logs the request for a rejected record as a page error.
             assertThat(browser.errors()).allMatch(error -> error.contains("/written"));
         }
@@ -103,17 +133,22 @@ class ConsoleIT {
     }
 
     private void readAndWriteAvro(Millrace millrace, Browser browser) throws Exception {
-        Result installed = Millrace.command(Duration.ofSeconds(60), "plugin", "install", Path.of("target/plugins/apicurio-converter").toAbsolutePath().toString(),
-                "--url", millrace.url());
+        Result installed = Millrace.command(
+                Duration.ofSeconds(60),
+                "plugin",
+                "install",
+                Path.of("target/plugins/apicurio-converter").toAbsolutePath().toString(),
+                "--url",
+                millrace.url());
         assertThat(installed.exitCode()).as(installed.output()).isZero();
         Path orders = Files.writeString(directory.resolve("orders.txt"), "three apples\n");
         try (SchemaRegistry registry = SchemaRegistry.start()) {
             millrace.send("PUT", "/connectors/orders/config", """
-                    {"connector.class": "FileStreamSource", "file": "%s", "topic": "orders", "transforms": "hoist",
-                     "transforms.hoist.type": "org.apache.kafka.connect.transforms.HoistField$Value", "transforms.hoist.field": "what",
-                     "value.converter": "io.apicurio.registry.utils.converter.AvroConverter", "value.converter.apicurio.registry.url": "%s",
-                     "value.converter.apicurio.registry.auto-register": true, "value.converter.apicurio.registry.headers.enabled": false}
-                    """.formatted(orders, registry.url()));
+                {"connector.class": "FileStreamSource", "file": "%s", "topic": "orders", "transforms": "hoist",
+                 "transforms.hoist.type": "org.apache.kafka.connect.transforms.HoistField$Value", "transforms.hoist.field": "what",
+                 "value.converter": "io.apicurio.registry.utils.converter.AvroConverter", "value.converter.apicurio.registry.url": "%s",
+                 "value.converter.apicurio.registry.auto-register": true, "value.converter.apicurio.registry.headers.enabled": false}
+                """.formatted(orders, registry.url()));
             millrace.await("a record", Duration.ofSeconds(30), () -> millrace.answers("/console/data/topics/orders"));
             browser.value("location.hash = '#/topics/orders'");
             browser.awaitText("{\"what\":\"three apples\"}");
@@ -126,13 +161,35 @@ class ConsoleIT {
             browser.awaitText("at offset");
             browser.awaitText("{\"what\":\"pears\"}");
             // The field's name is in the schema, not in the stored bytes.
-            assertThat(millrace.get("/console/data/topics/orders/records?text=%22what%22:%22PEARS").path("records")).hasSize(1);
-            Result printed = Millrace.command(Duration.ofSeconds(60), "consume", "orders", "--value-as", "converter", "--url", millrace.url());
+            assertThat(millrace.get("/console/data/topics/orders/records?text=%22what%22:%22PEARS")
+                            .path("records"))
+                    .hasSize(1);
+            Result printed = Millrace.command(
+                    Duration.ofSeconds(60), "consume", "orders", "--value-as", "converter", "--url", millrace.url());
             assertThat(printed.output()).isEqualTo("{\"what\":\"three apples\"}\n{\"what\":\"pears\"}\n");
-            Result written = Millrace.command(Duration.ofSeconds(60), "produce", "orders", "--value-as", "converter", "--url", millrace.url(), "{\"what\":\"plums\"}",
-                    "{\"wat\":\"figs\"}", "{\"what\":\"quinces\"}");
-            assertThat(written.output()).contains("value 2: the schema has no field wat; its fields are what; 1 record was written");
-            printed = Millrace.command(Duration.ofSeconds(60), "consume", "orders", "--last", "1", "--value-as", "converter", "--url", millrace.url());
+            Result written = Millrace.command(
+                    Duration.ofSeconds(60),
+                    "produce",
+                    "orders",
+                    "--value-as",
+                    "converter",
+                    "--url",
+                    millrace.url(),
+                    "{\"what\":\"plums\"}",
+                    "{\"wat\":\"figs\"}",
+                    "{\"what\":\"quinces\"}");
+            assertThat(written.output())
+                    .contains("value 2: the schema has no field wat; its fields are what; 1 record was written");
+            printed = Millrace.command(
+                    Duration.ofSeconds(60),
+                    "consume",
+                    "orders",
+                    "--last",
+                    "1",
+                    "--value-as",
+                    "converter",
+                    "--url",
+                    millrace.url());
             assertThat(printed.output()).isEqualTo("{\"what\":\"plums\"}\n");
         }
     }

@@ -38,21 +38,25 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsolePagesIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final String ACL = "principal=User:a&host=*&permission=ALLOW&operation=READ&resource_type=TOPIC&pattern_type=LITERAL&resource_name=t";
+    private static final String ACL =
+            "principal=User:a&host=*&permission=ALLOW&operation=READ&resource_type=TOPIC&pattern_type=LITERAL&resource_name=t";
 
     @TempDir
     private Path directory;
+
     private Path chromium;
 
     @BeforeEach
     void findChromium() {
-        assumeTrue(Browser.executable().isPresent(), "chromium is not on the PATH; install the Debian package chromium");
+        assumeTrue(
+                Browser.executable().isPresent(), "chromium is not on the PATH; install the Debian package chromium");
         chromium = Browser.executable().orElseThrow();
     }
 
     @Test
     void onAnUnsecuredNodeBehindAProxyWithAPathPrefix() throws Exception {
-        try (PrefixProxy proxy = new PrefixProxy(); Millrace node = Millrace.start(directory.resolve("data"), "--set", "http.public.url=" + proxy.url())) {
+        try (PrefixProxy proxy = new PrefixProxy();
+                Millrace node = Millrace.start(directory.resolve("data"), "--set", "http.public.url=" + proxy.url())) {
             proxy.forwardTo(node.url(), HttpClient.newBuilder());
             try (Browser browser = Browser.open(chromium, directory, proxy.url() + "/console")) {
                 assertThat(browser.value("location.href").asText()).isEqualTo(proxy.url() + "/");
@@ -112,10 +116,16 @@ class ConsolePagesIT {
                 browser.awaitText("the Kafka cluster has no authorizer");
                 browser.awaitTexts("main button");
                 browser.inspect("kafka-access");
-                assertThatThrownBy(() -> node.send("DELETE", "/console/data/acls?" + ACL, null)).hasMessageContainingAll("403", "read-only");
-                assertThatThrownBy(() -> node.send("DELETE", "/console/data/topics/millrace-configs", null)).hasMessageContaining("internal topic");
-                assertThatThrownBy(() -> node.send("POST", "/console/data/topics/millrace-configs/partitions", "{\"total\":2}")).hasMessageContaining("internal topic");
-                assertThatThrownBy(() -> node.send("PUT", "/console/data/topics/millrace-configs/config", "{\"cleanup.policy\":null}")).hasMessageContaining("internal topic");
+                assertThatThrownBy(() -> node.send("DELETE", "/console/data/acls?" + ACL, null))
+                        .hasMessageContainingAll("403", "read-only");
+                assertThatThrownBy(() -> node.send("DELETE", "/console/data/topics/millrace-configs", null))
+                        .hasMessageContaining("internal topic");
+                assertThatThrownBy(() ->
+                                node.send("POST", "/console/data/topics/millrace-configs/partitions", "{\"total\":2}"))
+                        .hasMessageContaining("internal topic");
+                assertThatThrownBy(() -> node.send(
+                                "PUT", "/console/data/topics/millrace-configs/config", "{\"cleanup.policy\":null}"))
+                        .hasMessageContaining("internal topic");
                 assertOnlyRejectedRequests(browser);
             }
         }
@@ -131,11 +141,23 @@ class ConsolePagesIT {
         Map<String, Object> client = administrator(etc, kafka);
         String password = client.get("sasl.jaas.config").toString().replaceAll(".*password=\"([^\"]+)\".*", "$1");
         try (PrefixProxy proxy = new PrefixProxy()) {
-            run("start", "--background", "--data", data, "--etc", etc.toString(), "--listen", "127.0.0.1:" + kafka, "--http", "127.0.0.1:" + http,
-                    "--set", "http.public.url=" + proxy.url());
+            run(
+                    "start",
+                    "--background",
+                    "--data",
+                    data,
+                    "--etc",
+                    etc.toString(),
+                    "--listen",
+                    "127.0.0.1:" + kafka,
+                    "--http",
+                    "127.0.0.1:" + http,
+                    "--set",
+                    "http.public.url=" + proxy.url());
             String url = "https://localhost:" + http;
             proxy.forwardTo(url, HttpClient.newBuilder().sslContext(trusting(etc.resolve("tls/ca.crt"))));
-            try (Browser browser = Browser.open(chromium, directory, url + "/"); Admin admin = Admin.create(client)) {
+            try (Browser browser = Browser.open(chromium, directory, url + "/");
+                    Admin admin = Admin.create(client)) {
                 logIn(browser, "admin", password);
                 new ConsoleTour(browser, url, client, directory, "secured").run();
                 manageUsersAndAcls(browser, admin);
@@ -195,9 +217,19 @@ class ConsolePagesIT {
         browser.click("Delete");
         browser.awaitText("User bob deleted");
         assertThat(admin.describeUserScramCredentials().users().get()).containsExactlyInAnyOrder("admin", "ann");
-        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).map(acl -> String.join(" ", acl.entry().permissionType().name(), acl.entry().principal(),
-                acl.entry().operation().name(), acl.pattern().resourceType().name(), acl.pattern().patternType().name(), acl.pattern().name()))
-                .containsExactlyInAnyOrder("ALLOW User:ann READ TOPIC LITERAL orders", "ALLOW User:ann READ TOPIC PREFIXED stock", "ALLOW User:ann READ GROUP LITERAL *",
+        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
+                .map(acl -> String.join(
+                        " ",
+                        acl.entry().permissionType().name(),
+                        acl.entry().principal(),
+                        acl.entry().operation().name(),
+                        acl.pattern().resourceType().name(),
+                        acl.pattern().patternType().name(),
+                        acl.pattern().name()))
+                .containsExactlyInAnyOrder(
+                        "ALLOW User:ann READ TOPIC LITERAL orders",
+                        "ALLOW User:ann READ TOPIC PREFIXED stock",
+                        "ALLOW User:ann READ GROUP LITERAL *",
                         "DENY User:ann DESCRIBE_CONFIGS TOPIC PREFIXED retr");
     }
 
@@ -216,13 +248,24 @@ class ConsolePagesIT {
         browser.inspect("secured-few-rights-flow");
         for (String page : List.of("connectors", "topics/orders/settings", "nodes", "access")) {
             browser.value("document.querySelector('h1').isOld = true; location.hash = '#/" + page + "'");
-            browser.await("!document.querySelector('h1').isOld && document.querySelector('.notice')?.innerText.includes('You do not have permission')");
+            browser.await(
+                    "!document.querySelector('h1').isOld && document.querySelector('.notice')?.innerText.includes('You"
+                            + " do not have permission')");
             browser.awaitTexts(".trouble");
         }
         browser.inspect("secured-few-rights-access");
-        for (String request : List.of("GET acls", "DELETE acls?" + ACL, "GET topics/retries/records/7/0", "GET topics/retries/records/7/0/key", "POST topics/retries/export")) {
+        for (String request : List.of(
+                "GET acls",
+                "DELETE acls?" + ACL,
+                "GET topics/retries/records/7/0",
+                "GET topics/retries/records/7/0/key",
+                "POST topics/retries/export")) {
             String[] parts = request.split(" ", 2);
-            assertThat(browser.value("fetch('console/data/" + parts[1] + "', {method: '" + parts[0] + "'}).then(answer => answer.status)").asInt()).as(request).isEqualTo(403);
+            assertThat(browser.value("fetch('console/data/" + parts[1] + "', {method: '" + parts[0]
+                                    + "'}).then(answer => answer.status)")
+                            .asInt())
+                    .as(request)
+                    .isEqualTo(403);
         }
     }
 
@@ -240,7 +283,10 @@ class ConsolePagesIT {
 
     private static void commitOffset(Map<String, Object> client) throws Exception {
         try (Admin admin = Admin.create(client)) {
-            admin.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(5))).all().get();
+            admin.alterConsumerGroupOffsets(
+                            "billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(5)))
+                    .all()
+                    .get();
         }
     }
 
@@ -264,7 +310,8 @@ class ConsolePagesIT {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         try (InputStream in = Files.newInputStream(certificate)) {
-            store.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);

@@ -39,7 +39,8 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ZURICH = "{\"city\": \"Z\\u00fcrich\", \"amount\": 10.50}";
     private static final byte[] BINARY_KEY = {(byte) 0xff, 0, 1};
-    private static final List<Header> HEADERS = List.of(new RecordHeader("h", BINARY_KEY), new RecordHeader("h", null), new RecordHeader("h", new byte[0]));
+    private static final List<Header> HEADERS =
+            List.of(new RecordHeader("h", BINARY_KEY), new RecordHeader("h", null), new RecordHeader("h", new byte[0]));
     /** Larger than the part of a value that a list shows. */
     private static final String LARGE = "x".repeat(900_000) + "the end";
     /** Enough records that a search has to read backwards in several steps. */
@@ -48,7 +49,9 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
     void run() throws Exception {
         browser.resize(1280, 800);
         try (Admin admin = Admin.create(client)) {
-            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
             produce();
             createAndSortTopics();
             search();
@@ -62,11 +65,16 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
     /** The tour uses the records at offsets 0 to 3. Timestamps decrease with the offset. */
     private void produce() throws Exception {
         long now = System.currentTimeMillis();
-        List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>(List.of(new ProducerRecord<>("orders", 0, now, bytes("c1"), bytes(ZURICH)),
-                new ProducerRecord<>("orders", 0, now - 1, BINARY_KEY, null, HEADERS), new ProducerRecord<>("orders", 0, now - 2, bytes("large"), bytes(LARGE)),
+        List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>(List.of(
+                new ProducerRecord<>("orders", 0, now, bytes("c1"), bytes(ZURICH)),
+                new ProducerRecord<>("orders", 0, now - 1, BINARY_KEY, null, HEADERS),
+                new ProducerRecord<>("orders", 0, now - 2, bytes("large"), bytes(LARGE)),
                 new ProducerRecord<>("orders", 0, now - 3, bytes("c1"), BINARY_KEY)));
-        IntStream.range(0, FILLERS).forEach(i -> records.add(new ProducerRecord<>("orders", 0, now - 4 - i, bytes("c1" + i), bytes("filler"))));
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
+        IntStream.range(0, FILLERS)
+                .forEach(i ->
+                        records.add(new ProducerRecord<>("orders", 0, now - 4 - i, bytes("c1" + i), bytes("filler"))));
+        try (KafkaProducer<byte[], byte[]> producer =
+                new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (var sent : records.stream().map(producer::send).toList()) {
                 sent.get();
             }
@@ -99,11 +107,13 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.awaitTexts("summary .value", "{\"city\": \"Zürich\", \"amount\": 10.50}");
         browser.load(url + "/#/topics/orders/messages?key=c1");
         browser.awaitTexts("summary .offset", "3", "0");
-        assertThat(browser.value("document.querySelector('[name=key]').value").asText()).isEqualTo("c1");
+        assertThat(browser.value("document.querySelector('[name=key]').value").asText())
+                .isEqualTo("c1");
         browser.type("Contains", "amount");
         browser.click("Search");
         browser.awaitTexts("summary .offset", "0");
-        assertThat(browser.value("location.href").asText()).isEqualTo(url + "/#/topics/orders/messages?key=c1&text=amount");
+        assertThat(browser.value("location.href").asText())
+                .isEqualTo(url + "/#/topics/orders/messages?key=c1&text=amount");
         browser.value("history.back()");
         browser.awaitTexts("summary .offset", "3", "0");
         browser.click("Offset");
@@ -114,14 +124,17 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.inspect(scenario + "-search");
         browser.resize(390, 800);
         browser.inspect(scenario + "-search-phone");
-        assertThat(browser.value("document.documentElement.scrollWidth").asInt()).as("the width on a phone").isLessThanOrEqualTo(390);
+        assertThat(browser.value("document.documentElement.scrollWidth").asInt())
+                .as("the width on a phone")
+                .isLessThanOrEqualTo(390);
         browser.resize(1280, 800);
     }
 
     private void openDownloadAndResend() throws IOException {
         browser.load(url + "/#/topics/orders/messages/0/2");
         browser.await("document.querySelector('pre')?.textContent.endsWith('xthe end')");
-        assertThat(browser.download("Download value", downloads, "orders-0-2.value")).hasBinaryContent(bytes(LARGE));
+        assertThat(browser.download("Download value", downloads, "orders-0-2.value"))
+                .hasBinaryContent(bytes(LARGE));
         browser.click("Resend");
         browser.click("Resend");
         browser.awaitText("Sent to orders, partition 0, at offset " + (FILLERS + 4));
@@ -130,8 +143,12 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.value("location.hash = '#/topics/orders/messages/0/1'");
         browser.awaitText("null (tombstone)");
         browser.inspect(scenario + "-message");
-        assertThat(browser.download("Download key", downloads, "orders-0-1.key")).hasBinaryContent(BINARY_KEY);
-        assertThat(JSON.readTree(browser.copy("Copy as JSON")).path("key_base64").binaryValue()).isEqualTo(BINARY_KEY);
+        assertThat(browser.download("Download key", downloads, "orders-0-1.key"))
+                .hasBinaryContent(BINARY_KEY);
+        assertThat(JSON.readTree(browser.copy("Copy as JSON"))
+                        .path("key_base64")
+                        .binaryValue())
+                .isEqualTo(BINARY_KEY);
         browser.click("Resend");
         browser.type("Topic", "retrys");
         browser.click("Resend");
@@ -154,17 +171,22 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.value("location.hash = '#/topics/orders/messages?key=large'");
         browser.awaitTexts("summary .offset", Integer.toString(FILLERS + 4), "2");
         browser.click("Download");
-        assertThat(lines(browser.download("Download", downloads, "orders.jsonl"))).map(line -> line.path("value").asText()).containsExactly(LARGE, LARGE);
+        assertThat(lines(browser.download("Download", downloads, "orders.jsonl")))
+                .map(line -> line.path("value").asText())
+                .containsExactly(LARGE, LARGE);
 
         browser.value("location.hash = '#/topics/orders'");
         browser.await("document.querySelectorAll('details').length === 50");
         browser.click("Download");
-        assertThat(lines(browser.download("Download", downloads, "orders.jsonl"))).hasSize(50);
+        assertThat(lines(browser.download("Download", downloads, "orders.jsonl")))
+                .hasSize(50);
         browser.await("document.querySelector('dialog') === null");
         browser.click("Download");
         browser.choose("Messages", "all");
         List<JsonNode> all = lines(browser.download("Download", downloads, "orders.jsonl"));
-        assertThat(all).map(line -> line.path("offset").asInt()).isEqualTo(IntStream.range(0, FILLERS + 5).boxed().toList());
+        assertThat(all)
+                .map(line -> line.path("offset").asInt())
+                .isEqualTo(IntStream.range(0, FILLERS + 5).boxed().toList());
         assertThat(all.getFirst().path("value").asText()).isEqualTo(ZURICH);
     }
 
@@ -175,7 +197,12 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.inspect(scenario + "-partitions");
         browser.click("Add");
         browser.awaitTexts("tbody td:first-child", "0", "1", "2");
-        assertThat(admin.describeTopics(List.of("orders")).allTopicNames().get().get("orders").partitions()).hasSize(3);
+        assertThat(admin.describeTopics(List.of("orders"))
+                        .allTopicNames()
+                        .get()
+                        .get("orders")
+                        .partitions())
+                .hasSize(3);
         browser.value("location.hash = '#/topics/orders/messages?partition=2'");
         browser.awaitText("No messages.");
     }
@@ -192,14 +219,22 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.awaitText("retention.ms saved");
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
         // Kafka's brokers apply a change shortly after its controller has confirmed it.
-        browser.await("fetch('console/data/topics/orders/config').then(answer => answer.text()).then(text => text.includes('129600000'))");
-        assertThat(admin.describeConfigs(List.of(topic)).all().get().get(topic).get("retention.ms").value()).isEqualTo("129600000");
+        browser.await("fetch('console/data/topics/orders/config').then(answer => answer.text()).then(text =>"
+                + " text.includes('129600000'))");
+        assertThat(admin.describeConfigs(List.of(topic))
+                        .all()
+                        .get()
+                        .get(topic)
+                        .get("retention.ms")
+                        .value())
+                .isEqualTo("129600000");
         browser.load(url + "/#/topics/orders/settings?find=36+hours");
         browser.awaitTexts(".setting code", "retention.ms");
     }
 
     private ConsumerRecord<byte[], byte[]> read(String topic, int partition, long offset) {
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(List.of(new TopicPartition(topic, partition)));
             consumer.seek(new TopicPartition(topic, partition), offset);
             return consumer.poll(Duration.ofSeconds(60)).iterator().next();

@@ -56,14 +56,22 @@ class CopyIT {
         directory = temporary;
         postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
         node = Millrace.start(directory.resolve("data"));
-        Path driver = Path.of(org.mariadb.jdbc.Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        assertThat(Millrace.command(TIMEOUT, "plugin", "install", driver.toString(), "--url", node.url()).exitCode()).isZero();
+        Path driver = Path.of(org.mariadb.jdbc.Driver.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        assertThat(Millrace.command(TIMEOUT, "plugin", "install", driver.toString(), "--url", node.url())
+                        .exitCode())
+                .isZero();
     }
 
     @AfterEach
     void deleteCopies() throws Exception {
         for (JsonNode copy : node.get("/copies")) {
-            assertThat(node.send("DELETE", "/copies/" + copy.get("name").asText(), null).get("warnings")).isEmpty();
+            assertThat(node.send("DELETE", "/copies/" + copy.get("name").asText(), null)
+                            .get("warnings"))
+                    .isEmpty();
         }
     }
 
@@ -77,15 +85,35 @@ class CopyIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"postgresql,postgresql", "mariadb,postgresql", "mariadb,mariadb", "postgresql,mariadb", "mysql,postgresql", "mysql,mysql", "postgresql,mysql",
-        "mariadb,mysql", "mysql,mariadb"})
+    @CsvSource({
+        "postgresql,postgresql",
+        "mariadb,postgresql",
+        "mariadb,mariadb",
+        "postgresql,mariadb",
+        "mysql,postgresql",
+        "mysql,mysql",
+        "postgresql,mysql",
+        "mariadb,mysql",
+        "mysql,mariadb"
+    })
     void everyTypeArrivesUnchangedFromTheSnapshotAndFromTheLog(String from, String to) throws Exception {
         databases(from, to);
         List<CopiedTypes.Type> types = CopiedTypes.of(source, target);
-        source.run("CREATE TABLE every (id int PRIMARY KEY" + IntStream.range(0, types.size())
-                .mapToObj(i -> ", " + types.get(i).family() + "_" + i + " " + types.get(i).sql()).collect(Collectors.joining()) + ")");
+        source.run("CREATE TABLE every (id int PRIMARY KEY"
+                + IntStream.range(0, types.size())
+                        .mapToObj(i -> ", " + types.get(i).family() + "_" + i + " "
+                                + types.get(i).sql())
+                        .collect(Collectors.joining())
+                + ")");
         IntFunction<String> insert = id -> "INSERT INTO every VALUES (" + id
-                + types.stream().map(type -> ", " + (id % 5 == 4 ? "NULL" : type.values().get(id % 5 % type.values().size()))).collect(Collectors.joining()) + ")";
+                + types.stream()
+                        .map(type -> ", "
+                                + (id % 5 == 4
+                                        ? "NULL"
+                                        : type.values()
+                                                .get(id % 5 % type.values().size())))
+                        .collect(Collectors.joining())
+                + ")";
         source.run(IntStream.range(0, 5).mapToObj(insert).toArray(String[]::new));
         create();
         awaitEqual();
@@ -128,11 +156,20 @@ class CopyIT {
     @Test
     void verifyFindsPlantedDifferencesWhileTheSourceIsWrittenAndRepairsThem() throws Exception {
         databases("postgresql", "postgresql");
-        source.run("CREATE TABLE t (id int PRIMARY KEY, v text)", "INSERT INTO t SELECT g, 'v' FROM generate_series(1, 1000) g",
-                "CREATE TABLE twins (v int)", "INSERT INTO twins VALUES (1), (1), (2)", "CREATE TABLE hot (id int PRIMARY KEY, n int)", "INSERT INTO hot VALUES (1, 0)");
+        source.run(
+                "CREATE TABLE t (id int PRIMARY KEY, v text)",
+                "INSERT INTO t SELECT g, 'v' FROM generate_series(1, 1000) g",
+                "CREATE TABLE twins (v int)",
+                "INSERT INTO twins VALUES (1), (1), (2)",
+                "CREATE TABLE hot (id int PRIMARY KEY, n int)",
+                "INSERT INTO hot VALUES (1, 0)");
         create("set.replica.identity", "true");
         awaitEqual();
-        target.run("DELETE FROM t WHERE id = 5", "UPDATE t SET v = 'v ' WHERE id = 6", "UPDATE t SET v = NULL WHERE id = 7", "INSERT INTO t VALUES (0, 'v')",
+        target.run(
+                "DELETE FROM t WHERE id = 5",
+                "UPDATE t SET v = 'v ' WHERE id = 6",
+                "UPDATE t SET v = NULL WHERE id = 7",
+                "INSERT INTO t VALUES (0, 'v')",
                 "INSERT INTO twins VALUES (2), (2)");
         AtomicBoolean writing = new AtomicBoolean(true);
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
@@ -142,15 +179,21 @@ class CopyIT {
             }
         });
         try {
-            assertThat(run("verify").get("tables")).extracting(table -> Stream.of("table", "missing", "extra", "different").map(field -> table.get(field).asText())
-                    .collect(Collectors.joining(" "))).containsExactly("public.hot 0 0 0", "public.t 1 1 2", "public.twins 0 2 0");
+            assertThat(run("verify").get("tables"))
+                    .extracting(table -> Stream.of("table", "missing", "extra", "different")
+                            .map(field -> table.get(field).asText())
+                            .collect(Collectors.joining(" ")))
+                    .containsExactly("public.hot 0 0 0", "public.t 1 1 2", "public.twins 0 2 0");
             Result differs = copy("verify", source.name());
             assertThat(differs.exitCode()).isEqualTo(3);
-            assertThat(differs.output()).contains("(id)=(5) is missing in the target", "(id)=(0) is only in the target", "(id)=(6) differs");
+            assertThat(differs.output())
+                    .contains(
+                            "(id)=(5) is missing in the target", "(id)=(0) is only in the target", "(id)=(6) differs");
             assertThatThrownBy(() -> {
-                assertThat(run("repair").get("equal").asBoolean()).isTrue();
-                run("cutover");
-            }).hasMessageContaining("the source is still being written (public.hot)");
+                        assertThat(run("repair").get("equal").asBoolean()).isTrue();
+                        run("cutover");
+                    })
+                    .hasMessageContaining("the source is still being written (public.hot)");
         } finally {
             writing.set(false);
             writer.join();
@@ -161,19 +204,43 @@ class CopyIT {
     @Test
     void createNamesEveryObstacleAndChangesNothing() throws Exception {
         databases("postgresql", "postgresql");
-        source.run("CREATE TABLE keyless (v int)", "CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY)", "CREATE TABLE taken (id int PRIMARY KEY)",
-                "CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)", "CREATE TABLE fine (id serial PRIMARY KEY)");
+        source.run(
+                "CREATE TABLE keyless (v int)",
+                "CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY)",
+                "CREATE TABLE taken (id int PRIMARY KEY)",
+                "CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)",
+                "CREATE TABLE fine (id serial PRIMARY KEY)");
         target.run("CREATE TABLE taken (id int)");
-        Result rejected = copy("create", "refused", source.url().replace("@", ":s3cret@"), target.url(), "--mask", "fine.id=redact", "--exclude-tables", "typo");
+        Result rejected = copy(
+                "create",
+                "refused",
+                source.url().replace("@", ":s3cret@"),
+                target.url(),
+                "--mask",
+                "fine.id=redact",
+                "--exclude-tables",
+                "typo");
         assertThat(rejected.exitCode()).isEqualTo(1);
-        assertThat(rejected.output()).contains("keyless: it has no primary key", "scratch: it is unlogged", "already has a table public.taken", "primary key is deferrable",
-                "id is part of the key", "no table typo").doesNotContain("s3cret");
-        assertThat(source.rows("SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots")).isEmpty();
-        assertThat(target.rows("SELECT relname FROM pg_class WHERE oid >= 16384")).containsExactly("taken");
+        assertThat(rejected.output())
+                .contains(
+                        "keyless: it has no primary key",
+                        "scratch: it is unlogged",
+                        "already has a table public.taken",
+                        "primary key is deferrable",
+                        "id is part of the key",
+                        "no table typo")
+                .doesNotContain("s3cret");
+        assertThat(source.rows("SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots"))
+                .isEmpty();
+        assertThat(target.rows("SELECT relname FROM pg_class WHERE oid >= 16384"))
+                .containsExactly("taken");
 
         databases("mariadb", "postgresql");
-        source.run("CREATE TABLE a (id int PRIMARY KEY)", "CREATE TABLE b (id int PRIMARY KEY, a int, FOREIGN KEY (a) REFERENCES a (id) ON DELETE CASCADE)",
-                "CREATE TABLE c (id int PRIMARY KEY) WITH SYSTEM VERSIONING", "CREATE TABLE d (id int PRIMARY KEY) ENGINE=MyISAM");
+        source.run(
+                "CREATE TABLE a (id int PRIMARY KEY)",
+                "CREATE TABLE b (id int PRIMARY KEY, a int, FOREIGN KEY (a) REFERENCES a (id) ON DELETE CASCADE)",
+                "CREATE TABLE c (id int PRIMARY KEY) WITH SYSTEM VERSIONING",
+                "CREATE TABLE d (id int PRIMARY KEY) ENGINE=MyISAM");
         assertThatThrownBy(this::create).hasMessageContainingAll("ON DELETE CASCADE", "system-versioned", "MyISAM");
         assertThatThrownBy(() -> create("tabels", "a")).hasMessageContaining("no setting tabels");
     }
@@ -181,8 +248,18 @@ class CopyIT {
     @Test
     void maskedValuesReachNeitherTopicNorTargetAlsoAfterARename() throws Exception {
         databases("postgresql", "postgresql");
-        source.run("CREATE TABLE people (id int PRIMARY KEY, mail text NOT NULL, card text, note text)", "INSERT INTO people VALUES (1, 'what do ya want for nothing?', 'PRIVATE', 'PRIVATE')");
-        create("mask.columns", "people.mail=hash,people.note=redact", "mask.secret", "Jefe", "exclude.columns", "people.card", "rename", "people=crm.persons");
+        source.run(
+                "CREATE TABLE people (id int PRIMARY KEY, mail text NOT NULL, card text, note text)",
+                "INSERT INTO people VALUES (1, 'what do ya want for nothing?', 'PRIVATE', 'PRIVATE')");
+        create(
+                "mask.columns",
+                "people.mail=hash,people.note=redact",
+                "mask.secret",
+                "Jefe",
+                "exclude.columns",
+                "people.card",
+                "rename",
+                "people=crm.persons");
         // RFC 4231, test case 2.
         String row = "|5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843|***";
         awaitRows("SELECT * FROM crm.persons", "1" + row);
@@ -192,26 +269,39 @@ class CopyIT {
         awaitStatus("no stored column card");
         assertThat(target.rows("SELECT * FROM crm.persons")).containsExactly("2" + row);
         try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
-            List<Path> segments = files.filter(file -> file.toString().matches(".*millrace-copy-" + source.name() + ".*\\.log")).toList();
-            assertThat(segments).isNotEmpty().allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("PRIVATE", "for nothing"));
+            List<Path> segments = files.filter(
+                            file -> file.toString().matches(".*millrace-copy-" + source.name() + ".*\\.log"))
+                    .toList();
+            assertThat(segments)
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .doesNotContain("PRIVATE", "for nothing"));
         }
     }
 
     @Test
     void aBadRowOrTableStopsNothingElse() throws Exception {
         databases("mariadb", "postgresql");
-        source.run("CREATE TABLE t (id int PRIMARY KEY, txt_a longtext, at_b date)", "INSERT INTO t VALUES (1, 'a', NULL), (2, 'a\\0', NULL)", "CREATE TABLE u (id int PRIMARY KEY)");
+        source.run(
+                "CREATE TABLE t (id int PRIMARY KEY, txt_a longtext, at_b date)",
+                "INSERT INTO t VALUES (1, 'a', NULL), (2, 'a\\0', NULL)",
+                "CREATE TABLE u (id int PRIMARY KEY)");
         create();
         awaitRows("SELECT id FROM t", "1");
         awaitStatus("row (id)=(2): column txt_a: the target cannot store the character NUL");
         target.run("ALTER TABLE t ADD CHECK (id <> 5)");
-        source.run("INSERT INTO t VALUES (3, 'a', '0000-00-00'), (4, repeat('x', 3000000), NULL), (5, 'a', NULL), (6, 'a', NULL)",
-                "CREATE TABLE later (id int PRIMARY KEY) ENGINE=MyISAM", "INSERT INTO u VALUES (1)");
+        source.run(
+                "INSERT INTO t VALUES (3, 'a', '0000-00-00'), (4, repeat('x', 3000000), NULL), (5, 'a', NULL), (6,"
+                        + " 'a', NULL)",
+                "CREATE TABLE later (id int PRIMARY KEY) ENGINE=MyISAM",
+                "INSERT INTO u VALUES (1)");
         awaitRows("SELECT id FROM t", "1", "4", "6");
         awaitRows("SELECT id FROM u", "1");
         awaitStatus("MyISAM");
-        assertThat(copy("status", source.name())).satisfies(status -> assertThat(status.exitCode()).isEqualTo(3),
-                status -> assertThat(status.output()).contains("row (id)=(5)", "problem: table later"));
+        assertThat(copy("status", source.name()))
+                .satisfies(
+                        status -> assertThat(status.exitCode()).isEqualTo(3),
+                        status -> assertThat(status.output()).contains("row (id)=(5)", "problem: table later"));
         assertThat(run("verify").get("equal").asBoolean()).isFalse();
     }
 
@@ -221,10 +311,14 @@ class CopyIT {
         source.run("CREATE TABLE t (id int PRIMARY KEY, txt_a text)");
         create();
         awaitEqual();
-        for (String statements : List.of("XA START 'a'; INSERT INTO t VALUES (1, 'a'); XA END 'a'; XA PREPARE 'a'; XA ROLLBACK 'a'; INSERT INTO t VALUES (2, 'a')",
+        for (String statements : List.of(
+                "XA START 'a'; INSERT INTO t VALUES (1, 'a'); XA END 'a'; XA PREPARE 'a'; XA ROLLBACK 'a'; INSERT INTO"
+                        + " t VALUES (2, 'a')",
                 "XA START 'b'; INSERT INTO t VALUES (3, 'a'); XA END 'b'; XA PREPARE 'b'; XA COMMIT 'b'",
-                "SET binlog_format = STATEMENT; UPDATE t SET txt_a = 'statement'", "SET binlog_row_image = MINIMAL; UPDATE t SET id = id + 10",
-                "SET GLOBAL log_bin_compress = ON; FLUSH LOGS; UPDATE t SET txt_a = repeat('z', 1000); SET GLOBAL log_bin_compress = OFF")) {
+                "SET binlog_format = STATEMENT; UPDATE t SET txt_a = 'statement'",
+                "SET binlog_row_image = MINIMAL; UPDATE t SET id = id + 10",
+                "SET GLOBAL log_bin_compress = ON; FLUSH LOGS; UPDATE t SET txt_a = repeat('z', 1000); SET GLOBAL"
+                        + " log_bin_compress = OFF")) {
             source.run(statements.split("; "));
             awaitEqual();
         }
@@ -238,18 +332,27 @@ class CopyIT {
         awaitEqual();
         node.send("PUT", "/connectors/" + source.name() + "/stop", null);
         await(() -> source.rows("SELECT active FROM pg_replication_slots"), List.of("f"));
-        source.run("DELETE FROM t WHERE id = 1", "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+        source.run(
+                "DELETE FROM t WHERE id = 1", "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
         node.send("PUT", "/connectors/" + source.name() + "/resume", null);
         awaitEqual();
 
         CopiedDatabase server = new CopiedDatabase("postgresql", target.address(), "postgres");
-        server.run("ALTER DATABASE " + target.name() + " ALLOW_CONNECTIONS false", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + target.name() + "'");
+        server.run(
+                "ALTER DATABASE " + target.name() + " ALLOW_CONNECTIONS false",
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + target.name() + "'");
         source.run("UPDATE t SET id = 3");
         String position = source.rows("SELECT pg_current_wal_lsn()").getFirst();
-        await(() -> source.rows("SELECT confirmed_flush_lsn >= '" + position + "' FROM pg_replication_slots"), List.of("t"));
+        await(
+                () -> source.rows("SELECT confirmed_flush_lsn >= '" + position + "' FROM pg_replication_slots"),
+                List.of("t"));
         awaitStatus("cannot write to the target");
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
-            admin.deleteRecords(Map.of(new TopicPartition("millrace-copy-" + source.name(), 0), org.apache.kafka.clients.admin.RecordsToDelete.beforeOffset(-1))).all().get();
+            admin.deleteRecords(Map.of(
+                            new TopicPartition("millrace-copy-" + source.name(), 0),
+                            org.apache.kafka.clients.admin.RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
         }
         server.run("ALTER DATABASE " + target.name() + " ALLOW_CONNECTIONS true");
         awaitEqual();
@@ -258,13 +361,23 @@ class CopyIT {
     @Test
     void partitionsTypesAndDroppedDataFollowAndCutoverLeavesAWritableDatabase() throws Exception {
         databases("postgresql", "postgresql");
-        source.run("CREATE TYPE state AS ENUM ('new')", "CREATE TABLE customer (id serial PRIMARY KEY, old text, s state, twice int GENERATED ALWAYS AS (id * 2) STORED)",
-                "CREATE TABLE sale (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, customer int REFERENCES customer) PARTITION BY RANGE (id)",
-                "CREATE TABLE sale1 PARTITION OF sale FOR VALUES FROM (0) TO (100)", "INSERT INTO customer (old) VALUES ('kept'), ('too')", "INSERT INTO sale (customer) VALUES (1)");
+        source.run(
+                "CREATE TYPE state AS ENUM ('new')",
+                "CREATE TABLE customer (id serial PRIMARY KEY, old text, s state, twice int GENERATED ALWAYS AS (id *"
+                        + " 2) STORED)",
+                "CREATE TABLE sale (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, customer int REFERENCES customer)"
+                        + " PARTITION BY RANGE (id)",
+                "CREATE TABLE sale1 PARTITION OF sale FOR VALUES FROM (0) TO (100)",
+                "INSERT INTO customer (old) VALUES ('kept'), ('too')",
+                "INSERT INTO sale (customer) VALUES (1)");
         create();
         awaitEqual();
-        source.run("CREATE TABLE sale2 (id int PRIMARY KEY, customer int)", "INSERT INTO sale2 VALUES (150, 2)", "ALTER TABLE sale ATTACH PARTITION sale2 FOR VALUES FROM (100) TO (200)",
-                "ALTER TABLE customer DROP COLUMN old", "ALTER TABLE sale ADD COLUMN paid bool DEFAULT true");
+        source.run(
+                "CREATE TABLE sale2 (id int PRIMARY KEY, customer int)",
+                "INSERT INTO sale2 VALUES (150, 2)",
+                "ALTER TABLE sale ATTACH PARTITION sale2 FOR VALUES FROM (100) TO (200)",
+                "ALTER TABLE customer DROP COLUMN old",
+                "ALTER TABLE sale ADD COLUMN paid bool DEFAULT true");
         awaitEqual();
         source.run("ALTER TYPE state ADD VALUE 'old'", "UPDATE customer SET s = 'old'");
         awaitEqual();
@@ -273,10 +386,14 @@ class CopyIT {
         Result cutover = copy("cutover", source.name());
         assertThat(cutover.exitCode()).as(cutover.output()).isZero();
         assertThat(target.schema()).isEqualTo(source.schema());
-        assertThat(source.rows("SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots")).isEmpty();
-        assertThat(target.rows("INSERT INTO customer DEFAULT VALUES RETURNING id")).containsExactly("3");
-        assertThat(target.rows("INSERT INTO sale (customer) VALUES (3) RETURNING id")).containsExactly("2");
-        assertThatThrownBy(() -> target.run("INSERT INTO sale (customer) VALUES (99)")).hasMessageContaining("foreign key");
+        assertThat(source.rows("SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots"))
+                .isEmpty();
+        assertThat(target.rows("INSERT INTO customer DEFAULT VALUES RETURNING id"))
+                .containsExactly("3");
+        assertThat(target.rows("INSERT INTO sale (customer) VALUES (3) RETURNING id"))
+                .containsExactly("2");
+        assertThatThrownBy(() -> target.run("INSERT INTO sale (customer) VALUES (99)"))
+                .hasMessageContaining("foreign key");
     }
 
     private void databases(String from, String to) throws Exception {
@@ -286,9 +403,13 @@ class CopyIT {
 
     private CopiedDatabase database(String kind) throws Exception {
         if (!kind.equals(CopiedDatabase.POSTGRESQL) && !servers.containsKey(kind)) {
-            servers.put(kind, kind.equals("mysql") ? MySqlServer.start(directory) : MySqlServer.startMariaDb(directory));
+            servers.put(
+                    kind, kind.equals("mysql") ? MySqlServer.start(directory) : MySqlServer.startMariaDb(directory));
         }
-        return CopiedDatabase.create(kind, servers.containsKey(kind) ? servers.get(kind).address() : "127.0.0.1:" + postgres.port(), "db" + databases++);
+        return CopiedDatabase.create(
+                kind,
+                servers.containsKey(kind) ? servers.get(kind).address() : "127.0.0.1:" + postgres.port(),
+                "db" + databases++);
     }
 
     private void create(String... settings) throws Exception {
@@ -300,7 +421,11 @@ class CopyIT {
     }
 
     private Result copy(String... arguments) throws Exception {
-        return Millrace.command(TIMEOUT, Stream.of(List.of("copy"), List.of(arguments), List.of("--url", node.url())).flatMap(List::stream).toArray(String[]::new));
+        return Millrace.command(
+                TIMEOUT,
+                Stream.of(List.of("copy"), List.of(arguments), List.of("--url", node.url()))
+                        .flatMap(List::stream)
+                        .toArray(String[]::new));
     }
 
     private JsonNode run(String operation) throws Exception {
@@ -323,7 +448,8 @@ class CopyIT {
 
     private void awaitEqual() {
         Map<String, List<String>> expected = source.contents(target);
-        assertThat(expected.values()).noneMatch(rows -> !rows.isEmpty() && rows.getFirst().startsWith(source.name() + ": "));
+        assertThat(expected.values())
+                .noneMatch(rows -> !rows.isEmpty() && rows.getFirst().startsWith(source.name() + ": "));
         await(() -> target.contents(source), expected);
     }
 
@@ -332,11 +458,16 @@ class CopyIT {
     }
 
     private void awaitStatus(String text) {
-        await(() -> status().toString().contains(text) && !status().path("healthy").asBoolean(), true);
+        await(
+                () -> status().toString().contains(text)
+                        && !status().path("healthy").asBoolean(),
+                true);
     }
 
     private <T> void await(Supplier<T> actual, T expected) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(Long.getLong("millrace.copy.wait", TIMEOUT.toSeconds())).toNanos();
+        long deadline = System.nanoTime()
+                + Duration.ofSeconds(Long.getLong("millrace.copy.wait", TIMEOUT.toSeconds()))
+                        .toNanos();
         while (!actual.get().equals(expected)) {
             if (System.nanoTime() > deadline) {
                 assertThat(actual.get()).as("%s", status()).isEqualTo(expected);

@@ -57,7 +57,11 @@ final class CopyWorkload implements AutoCloseable {
             columns.put(type.family() + "_" + counter++, type);
         }
         run("CREATE TABLE " + table + " (id int" + (keyed ? " PRIMARY KEY" : "")
-                + columns.entrySet().stream().map(column -> ", " + column.getKey() + " " + column.getValue().sql()).collect(Collectors.joining()) + ")");
+                + columns.entrySet().stream()
+                        .map(column ->
+                                ", " + column.getKey() + " " + column.getValue().sql())
+                        .collect(Collectors.joining())
+                + ")");
         if (postgres && (!keyed || random.nextInt(4) == 0)) {
             run("ALTER TABLE " + table + " REPLICA IDENTITY FULL");
         }
@@ -73,7 +77,9 @@ final class CopyWorkload implements AutoCloseable {
         switch (random.nextInt(7)) {
             case 0 -> run("DELETE FROM " + table + " WHERE id = " + random.nextInt(IDS));
             case 1 -> run("UPDATE " + table + " SET id = " + counter++ + " WHERE id = " + random.nextInt(IDS));
-            case 2, 3 -> run("UPDATE " + table + " SET " + column + " = " + value(tables.get(table).get(column)) + some);
+            case 2, 3 ->
+                run("UPDATE " + table + " SET " + column + " = "
+                        + value(tables.get(table).get(column)) + some);
             default -> insert(table);
         }
     }
@@ -81,8 +87,8 @@ final class CopyWorkload implements AutoCloseable {
     private void insert(String table) throws SQLException {
         int id = random.nextInt(IDS);
         Map<String, CopiedTypes.Type> columns = tables.get(table);
-        String insert = "INSERT INTO " + table + " (id, " + String.join(", ", columns.keySet()) + ") VALUES (" + id + ", "
-                + columns.values().stream().map(this::value).collect(Collectors.joining(", ")) + ")";
+        String insert = "INSERT INTO " + table + " (id, " + String.join(", ", columns.keySet()) + ") VALUES (" + id
+                + ", " + columns.values().stream().map(this::value).collect(Collectors.joining(", ")) + ")";
         run(table.startsWith("keyed") ? "DELETE FROM " + table + " WHERE id = " + id : insert);
         run(insert);
     }
@@ -106,7 +112,10 @@ final class CopyWorkload implements AutoCloseable {
             case 4 -> {
                 String added = "num_" + counter++;
                 run(alter + "ADD COLUMN " + added + " int NOT NULL DEFAULT " + counter);
-                run(alter + (postgres ? "ALTER COLUMN " + added + " DROP NOT NULL" : "MODIFY " + added + " int DEFAULT 1 FIRST"));
+                run(alter
+                        + (postgres
+                                ? "ALTER COLUMN " + added + " DROP NOT NULL"
+                                : "MODIFY " + added + " int DEFAULT 1 FIRST"));
                 columns.put(added, new CopiedTypes.Type("num", "int", List.of("-1", "2")));
             }
             case 5 -> {
@@ -122,7 +131,11 @@ final class CopyWorkload implements AutoCloseable {
                 columns.put(added, type);
             }
             // On PostgreSQL, a second run changes the values but not the type.
-            case 7 -> run(alter + (postgres ? "ALTER COLUMN id TYPE bigint USING -id - 1" : "MODIFY id bigint" + (table.startsWith("keyed") ? " NOT NULL" : "")));
+            case 7 ->
+                run(alter
+                        + (postgres
+                                ? "ALTER COLUMN id TYPE bigint USING -id - 1"
+                                : "MODIFY id bigint" + (table.startsWith("keyed") ? " NOT NULL" : "")));
             default -> run("CREATE INDEX index" + counter++ + " ON " + table + " (id)");
         }
     }

@@ -22,7 +22,8 @@ final class CutProxy implements AutoCloseable {
 
     /** @param target a port of 127.0.0.1 */
     static CutProxy to(int target) throws IOException {
-        CutProxy proxy = new CutProxy(new ServerSocket(FreePort.find(), 50, InetAddress.getByName("127.0.0.1")), target);
+        CutProxy proxy =
+                new CutProxy(new ServerSocket(FreePort.find(), 50, InetAddress.getByName("127.0.0.1")), target);
         Thread.ofVirtual().name("proxy").start(proxy::accept);
         return proxy;
     }

@@ -30,23 +30,35 @@ final class DatabaseDifference {
         if (copyColumns.isEmpty()) {
             return query(source, "SELECT 1 FROM " + table + " LIMIT 1").isEmpty() ? "" : copied + " does not exist";
         }
-        List<String> values = columns.keySet().stream().map(name -> name + "::text").toList();
+        List<String> values =
+                columns.keySet().stream().map(name -> name + "::text").toList();
         // The copied column may have a different type that accepts the same values.
-        List<String> copies = columns.entrySet().stream().map(column -> copyColumns.containsKey(column.getKey()) ? column.getKey() + "::text::" + column.getValue() + "::text" : "NULL").toList();
+        List<String> copies = columns.entrySet().stream()
+                .map(column -> copyColumns.containsKey(column.getKey())
+                        ? column.getKey() + "::text::" + column.getValue() + "::text"
+                        : "NULL")
+                .toList();
         if (digest(source, table, values).equals(digest(copy, copied, copies))) {
             return "";
         }
-        return describeDifferences(List.copyOf(columns.keySet()), rows(source, table, values), rows(copy, copied, copies), copied);
+        return describeDifferences(
+                List.copyOf(columns.keySet()), rows(source, table, values), rows(copy, copied, copies), copied);
     }
 
     private static String digest(Connection database, String table, List<String> values) throws SQLException {
-        String row = values.stream().map(value -> "quote_nullable(" + value + ")").collect(Collectors.joining(", "));
-        return query(database, "SELECT count(*) || md5(coalesce(string_agg(row, '' ORDER BY row COLLATE \"C\"), '')) FROM (SELECT md5(concat_ws('|', " + row + ")) AS row FROM " + table + ") r")
+        String row =
+                values.stream().map(value -> "quote_nullable(" + value + ")").collect(Collectors.joining(", "));
+        return query(
+                        database,
+                        "SELECT count(*) || md5(coalesce(string_agg(row, '' ORDER BY row COLLATE \"C\"), '')) FROM"
+                                + " (SELECT md5(concat_ws('|', "
+                                + row + ")) AS row FROM " + table + ") r")
                 .getFirst();
     }
 
     private static List<String> query(Connection database, String sql) throws SQLException {
-        try (Statement statement = database.createStatement(); ResultSet row = statement.executeQuery(sql)) {
+        try (Statement statement = database.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
             List<String> values = new ArrayList<>();
             while (row.next()) {
                 values.add(row.getString(1));
@@ -58,8 +70,11 @@ final class DatabaseDifference {
     /** Maps quoted column names to types. */
     private static Map<String, String> columns(Connection database, String table) throws SQLException {
         Map<String, String> columns = new LinkedHashMap<>();
-        try (Statement statement = database.createStatement(); ResultSet row = statement.executeQuery("SELECT quote_ident(attname), format_type(atttypid, atttypmod) FROM pg_attribute"
-                + " WHERE attrelid = to_regclass('" + table + "') AND attnum > 0 AND NOT attisdropped ORDER BY attnum")) {
+        try (Statement statement = database.createStatement();
+                ResultSet row = statement.executeQuery(
+                        "SELECT quote_ident(attname), format_type(atttypid, atttypmod) FROM pg_attribute"
+                                + " WHERE attrelid = to_regclass('" + table
+                                + "') AND attnum > 0 AND NOT attisdropped ORDER BY attnum")) {
             while (row.next()) {
                 columns.put(row.getString(1), row.getString(2));
             }
@@ -68,9 +83,12 @@ final class DatabaseDifference {
     }
 
     /** Groups the rows by their first column, which is the key, or part of it, in all tables of these tests. */
-    private static Map<String, List<String>> rows(Connection database, String table, List<String> values) throws SQLException {
+    private static Map<String, List<String>> rows(Connection database, String table, List<String> values)
+            throws SQLException {
         Map<String, List<String>> rows = new LinkedHashMap<>();
-        try (Statement statement = database.createStatement(); ResultSet row = statement.executeQuery("SELECT " + String.join(", ", values) + " FROM " + table + " ORDER BY 1, 2")) {
+        try (Statement statement = database.createStatement();
+                ResultSet row = statement.executeQuery(
+                        "SELECT " + String.join(", ", values) + " FROM " + table + " ORDER BY 1, 2")) {
             while (row.next()) {
                 List<String> columns = new ArrayList<>();
                 for (int i = 1; i <= values.size(); i++) {
@@ -86,7 +104,8 @@ final class DatabaseDifference {
         return rows;
     }
 
-    private static String describeDifferences(List<String> columns, Map<String, List<String>> source, Map<String, List<String>> copy, String table) {
+    private static String describeDifferences(
+            List<String> columns, Map<String, List<String>> source, Map<String, List<String>> copy, String table) {
         List<String> differences = new ArrayList<>();
         TreeSet<String> keys = new TreeSet<>(source.keySet());
         keys.addAll(copy.keySet());
@@ -94,19 +113,24 @@ final class DatabaseDifference {
             List<String> one = source.get(key);
             List<String> other = copy.get(key);
             if (one == null || other == null || one.size() != other.size()) {
-                differences.add(key + ": " + (one == null ? 0 : one.size() / columns.size()) + " rows became " + (other == null ? 0 : other.size() / columns.size()));
+                differences.add(key + ": " + (one == null ? 0 : one.size() / columns.size()) + " rows became "
+                        + (other == null ? 0 : other.size() / columns.size()));
                 continue;
             }
             for (int i = 0; i < one.size(); i++) {
                 if (!Objects.equals(one.get(i), other.get(i))) {
-                    differences.add(key + ", " + columns.get(i % columns.size()) + ": " + abbreviate(one.get(i)) + " became " + abbreviate(other.get(i)));
+                    differences.add(key + ", " + columns.get(i % columns.size()) + ": " + abbreviate(one.get(i))
+                            + " became " + abbreviate(other.get(i)));
                 }
             }
         }
-        return table + ": " + differences.size() + " differences, such as " + differences.stream().limit(MAX_DIFFERENCES).collect(Collectors.joining("; "));
+        return table + ": " + differences.size() + " differences, such as "
+                + differences.stream().limit(MAX_DIFFERENCES).collect(Collectors.joining("; "));
     }
 
     private static String abbreviate(String value) {
-        return value == null || value.length() <= MAX_VALUE_LENGTH ? value : value.substring(0, MAX_VALUE_LENGTH) + "... (" + value.length() + ")";
+        return value == null || value.length() <= MAX_VALUE_LENGTH
+                ? value
+                : value.substring(0, MAX_VALUE_LENGTH) + "... (" + value.length() + ")";
     }
 }

@@ -35,21 +35,40 @@ final class DebianMachine implements AutoCloseable {
 
     /** Skips the test, naming {@code tested} and the reason, if the machine cannot be created. */
     static DebianMachine start(Path directory, String tested) throws IOException, InterruptedException {
-        assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a private file system needs root");
+        assumeTrue(
+                "root".equals(System.getProperty("user.name")),
+                tested + " is not tested: a private file system needs root");
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), tested + " is not tested: dpkg is not installed");
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), tested + " is not tested: systemctl is not installed");
-        assumeTrue(Files.notExists(Path.of("/etc/millrace")), tested + " is not tested: Millrace is installed on this machine");
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/systemctl")),
+                tested + " is not tested: systemctl is not installed");
+        assumeTrue(
+                Files.notExists(Path.of("/etc/millrace")),
+                tested + " is not tested: Millrace is installed on this machine");
         Path script = copy("debian-machine.sh", directory.resolve("debian-machine.sh"));
         Path machine = Files.createDirectory(directory.resolve("machine"));
-        Process process = new ProcessBuilder("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", script.toString(), machine.toString(),
-                System.getProperty("java.home")).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(
+                        "unshare",
+                        "--mount",
+                        "--net",
+                        "--pid",
+                        "--fork",
+                        "--kill-child",
+                        "sh",
+                        script.toString(),
+                        machine.toString(),
+                        System.getProperty("java.home"))
+                .redirectErrorStream(true)
+                .start();
         StringBuilder startupOutput = new StringBuilder();
         BufferedReader output = process.inputReader();
         String line;
         while ((line = output.readLine()) != null && !line.equals("ready")) {
             startupOutput.append(line).append('\n');
         }
-        assumeTrue(line != null, () -> tested + " is not tested: a private file system cannot be mounted here:\n" + startupOutput);
+        assumeTrue(
+                line != null,
+                () -> tested + " is not tested: a private file system cannot be mounted here:\n" + startupOutput);
         DebianMachine started = new DebianMachine(process, machine.resolve("root"));
         // Packages take this directory as the sign that systemd is running.
         started.run("mv /usr/bin/systemctl /usr/bin/systemctl.real; mkdir -p /run/systemd/system");
@@ -59,7 +78,9 @@ final class DebianMachine implements AutoCloseable {
         if (state.exitCode() != 0) {
             started.close();
         }
-        assumeTrue(state.exitCode() == 0, () -> tested + " is not tested: this machine has broken packages: " + state.output());
+        assumeTrue(
+                state.exitCode() == 0,
+                () -> tested + " is not tested: this machine has broken packages: " + state.output());
         return started;
     }
 
@@ -71,7 +92,10 @@ final class DebianMachine implements AutoCloseable {
     }
 
     private List<String> enter(String... command) {
-        return List.of(Stream.concat(Stream.of("nsenter", "--target", Long.toString(namespacePid), "--mount", "--net", "--pid"), Stream.of(command)).toArray(String[]::new));
+        return List.of(Stream.concat(
+                        Stream.of("nsenter", "--target", Long.toString(namespacePid), "--mount", "--net", "--pid"),
+                        Stream.of(command))
+                .toArray(String[]::new));
     }
 
     void put(Path file, String destination) throws IOException, InterruptedException {
@@ -81,8 +105,21 @@ final class DebianMachine implements AutoCloseable {
 
     /** Runs a shell command as root in the machine. */
     Result call(String command) throws IOException, InterruptedException {
-        return Result.of(TIMEOUT, enter("chroot", root.toString(), "env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8",
-                "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command), Map.of());
+        return Result.of(
+                TIMEOUT,
+                enter(
+                        "chroot",
+                        root.toString(),
+                        "env",
+                        "-i",
+                        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+                        "LC_ALL=C.UTF-8",
+                        "HOME=/root",
+                        "DEBIAN_FRONTEND=noninteractive",
+                        "sh",
+                        "-c",
+                        command),
+                Map.of());
     }
 
     /** Runs a command that must succeed, and returns its output. */

@@ -14,7 +14,9 @@ final class EarlierRelease {
 
     /** Names a built distribution to use instead, for a checkout without Git history. */
     private static final String PROPERTY = "millrace.earlier.home";
-    private static final Path PROJECT = Path.of("..", "..", "..").toAbsolutePath().normalize();
+
+    private static final Path PROJECT =
+            Path.of("..", "..", "..").toAbsolutePath().normalize();
 
     private EarlierRelease() {}
 
@@ -25,11 +27,25 @@ final class EarlierRelease {
         Path sources = Path.of("target", "release-" + commit).toAbsolutePath();
         Path built = sources.resolve("built");
         if (Files.notExists(built)) {
-            String archive = Files.createDirectories(sources).resolve("sources.tar").toString();
+            String archive =
+                    Files.createDirectories(sources).resolve("sources.tar").toString();
             // The suite may run as root in another user's clone.
-            run("git", "-c", "safe.directory=" + PROJECT, "-C", PROJECT.toString(), "archive", "--output", archive, commit);
+            run(
+                    "git",
+                    "-c",
+                    "safe.directory=" + PROJECT,
+                    "-C",
+                    PROJECT.toString(),
+                    "archive",
+                    "--output",
+                    archive,
+                    commit);
             run("tar", "-xf", archive, "-C", sources.toString());
-            run("sh", "-c", "cd \"$0\" && ./mvnw -q -B -Dquick -DskipLint -pl distribution/assembly -am package", sources.toString());
+            run(
+                    "sh",
+                    "-c",
+                    "cd \"$0\" && ./mvnw -q -B -Dquick -DskipLint -pl distribution/assembly -am package",
+                    sources.toString());
             Files.createFile(built);
         }
         return sources.resolve("distribution/assembly/target/millrace");
@@ -38,7 +54,8 @@ final class EarlierRelease {
     private static void run(String... command) throws IOException, InterruptedException {
         Result result = Result.of(Duration.ofMinutes(20), List.of(command), Map.of());
         assertThat(result.exitCode())
-                .as("%s: %s%nThis needs the repository's whole history (git fetch --unshallow), or -D%s=DIR",
+                .as(
+                        "%s: %s%nThis needs the repository's whole history (git fetch --unshallow), or -D%s=DIR",
                         String.join(" ", command), result, PROPERTY)
                 .isZero();
     }

@@ -40,15 +40,25 @@ final class HostNetwork implements AutoCloseable {
 
     /** Skips the test, naming {@code tested} and the reason, if the network cannot be created. */
     static HostNetwork create(int hosts, String tested) throws InterruptedException, SocketException {
-        assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a private network needs root");
-        List<String> conflicting = NetworkInterface.networkInterfaces().filter(device -> device.inetAddresses().anyMatch(address -> address.getHostAddress().startsWith(NETWORK)))
-                .map(NetworkInterface::getName).toList();
-        assumeTrue(conflicting.isEmpty(), () -> tested + " is not tested: this machine already has an address in the network " + NETWORK + "0, on " + conflicting
-                + "; an interface named mr...b was left by a killed run of this test; remove it with: ip link delete NAME");
+        assumeTrue(
+                "root".equals(System.getProperty("user.name")),
+                tested + " is not tested: a private network needs root");
+        List<String> conflicting = NetworkInterface.networkInterfaces()
+                .filter(device -> device.inetAddresses()
+                        .anyMatch(address -> address.getHostAddress().startsWith(NETWORK)))
+                .map(NetworkInterface::getName)
+                .toList();
+        assumeTrue(
+                conflicting.isEmpty(),
+                () -> tested + " is not tested: this machine already has an address in the network " + NETWORK
+                        + "0, on " + conflicting
+                        + "; an interface named mr...b was left by a killed run of this test; remove it with: ip link"
+                        + " delete NAME");
         // Interface names have at most 15 characters.
         String prefix = "mr" + ProcessHandle.current().pid() % 10_000_000;
         HostNetwork network = new HostNetwork(prefix + "b");
-        assumeTrue(ip("link", "add", network.bridge, "type", "bridge", "forward_delay", "0"),
+        assumeTrue(
+                ip("link", "add", network.bridge, "type", "bridge", "forward_delay", "0"),
                 tested + " is not tested: iproute2 is not installed, or may not create a bridge here");
         try {
             ipOrFail("addr", "add", NETWORK + "1/24", "dev", network.bridge);
@@ -90,8 +100,30 @@ final class HostNetwork implements AutoCloseable {
     void partition(int index) throws InterruptedException {
         for (Host other : hosts) {
             if (other != hosts.get(index)) {
-                ipOrFail("-n", other.name(), "neigh", "replace", hosts.get(index).address(), "lladdr", UNUSED_MAC, "dev", "eth0", "nud", "permanent");
-                ipOrFail("-n", hosts.get(index).name(), "neigh", "replace", other.address(), "lladdr", UNUSED_MAC, "dev", "eth0", "nud", "permanent");
+                ipOrFail(
+                        "-n",
+                        other.name(),
+                        "neigh",
+                        "replace",
+                        hosts.get(index).address(),
+                        "lladdr",
+                        UNUSED_MAC,
+                        "dev",
+                        "eth0",
+                        "nud",
+                        "permanent");
+                ipOrFail(
+                        "-n",
+                        hosts.get(index).name(),
+                        "neigh",
+                        "replace",
+                        other.address(),
+                        "lladdr",
+                        UNUSED_MAC,
+                        "dev",
+                        "eth0",
+                        "nud",
+                        "permanent");
             }
         }
     }

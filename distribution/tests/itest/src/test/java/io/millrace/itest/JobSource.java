@@ -24,14 +24,35 @@ final class JobSource {
      */
     static Path compile(Path directory, String className, String text) throws IOException {
         Path source = Files.writeString(directory.resolve(className + ".java"), text);
-        try (Stream<Path> jars = Stream.of("50-streams", "35-kafka").flatMap(name -> jars(Millrace.home().resolve("system").resolve(name)))) {
-            String classPath = String.join(File.pathSeparator, jars.map(Path::toString).toList());
+        try (Stream<Path> jars = Stream.of("50-streams", "35-kafka")
+                .flatMap(name -> jars(Millrace.home().resolve("system").resolve(name)))) {
+            String classPath =
+                    String.join(File.pathSeparator, jars.map(Path::toString).toList());
             Path classes = Files.createDirectories(directory.resolve(className + "-classes"));
-            assertThat(ToolProvider.getSystemJavaCompiler().run(null, System.out, System.err, "-d", classes.toString(), "-cp", classPath, source.toString()))
+            assertThat(ToolProvider.getSystemJavaCompiler()
+                            .run(
+                                    null,
+                                    System.out,
+                                    System.err,
+                                    "-d",
+                                    classes.toString(),
+                                    "-cp",
+                                    classPath,
+                                    source.toString()))
                     .isZero();
             Path jar = directory.resolve(className.toLowerCase(Locale.ROOT) + "-1.0.0.jar");
-            assertThat(java.util.spi.ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "--create", "--file", jar.toString(), "-C",
-                    classes.toString(), ".")).isZero();
+            assertThat(java.util.spi.ToolProvider.findFirst("jar")
+                            .orElseThrow()
+                            .run(
+                                    System.out,
+                                    System.err,
+                                    "--create",
+                                    "--file",
+                                    jar.toString(),
+                                    "-C",
+                                    classes.toString(),
+                                    "."))
+                    .isZero();
             return jar;
         }
     }

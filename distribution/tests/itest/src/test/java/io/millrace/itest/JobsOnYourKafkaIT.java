@@ -37,19 +37,40 @@ class JobsOnYourKafkaIT {
                 admin.createTopics(SpreadEvents.topics(PROGRAM)).all().get();
             }
             String[] options = {"--kafka", kafka.bootstrap(), "--set", "session.timeout.ms=6000"};
-            try (Millrace first = Millrace.start(directory.resolve("first"), options); Millrace second = Millrace.start(directory.resolve("second"), options)) {
-                first.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar")));
-                first.send("POST", "/jobs", "{\"name\": \"divided\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}".formatted(Measured.PROGRAM, PROGRAM));
+            try (Millrace first = Millrace.start(directory.resolve("first"), options);
+                    Millrace second = Millrace.start(directory.resolve("second"), options)) {
+                first.sendFile(
+                        "POST",
+                        "/plugins?filename=measured-1.0.0.jar",
+                        PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar")));
+                first.send(
+                        "POST",
+                        "/jobs",
+                        "{\"name\": \"divided\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}"
+                                .formatted(Measured.PROGRAM, PROGRAM));
                 SpreadEvents events = new SpreadEvents(kafka.bootstrap());
                 try (events) {
-                    second.await("both nodes to have half of the tasks", TIMEOUT, () -> tasks(second).equals(List.of(3, 3)));
+                    second.await(
+                            "both nodes to have half of the tasks",
+                            TIMEOUT,
+                            () -> tasks(second).equals(List.of(3, 3)));
                     first.signal("STOP");
-                    second.await("the other node to have all tasks", TIMEOUT, () -> tasks(second).equals(List.of(SpreadEvents.PARTITIONS)));
+                    second.await(
+                            "the other node to have all tasks",
+                            TIMEOUT,
+                            () -> tasks(second).equals(List.of(SpreadEvents.PARTITIONS)));
                     first.signal("CONT");
-                    second.await("both nodes to have half of the tasks again", TIMEOUT, () -> tasks(second).equals(List.of(3, 3)));
+                    second.await(
+                            "both nodes to have half of the tasks again",
+                            TIMEOUT,
+                            () -> tasks(second).equals(List.of(3, 3)));
                 }
-                second.await("all events to be counted", TIMEOUT, () -> events.counted(PROGRAM).equals(events.sent()));
-                System.out.printf("on Kafka, longest gap in each partition's results: %s ms%n", events.maxGaps(PROGRAM));
+                second.await(
+                        "all events to be counted",
+                        TIMEOUT,
+                        () -> events.counted(PROGRAM).equals(events.sent()));
+                System.out.printf(
+                        "on Kafka, longest gap in each partition's results: %s ms%n", events.maxGaps(PROGRAM));
             }
         }
     }
@@ -59,7 +80,11 @@ class JobsOnYourKafkaIT {
         try {
             JsonNode job = node.get("/jobs/divided");
             assertThat(job.path("state").asText()).isNotEqualTo("FAILED");
-            return job.has("nodes") ? job.path("nodes").findValues("tasks").stream().map(JsonNode::asInt).filter(tasks -> tasks > 0).toList()
+            return job.has("nodes")
+                    ? job.path("nodes").findValues("tasks").stream()
+                            .map(JsonNode::asInt)
+                            .filter(tasks -> tasks > 0)
+                            .toList()
                     : List.of(job.path("tasks").asInt());
         } catch (IOException e) {
             return List.of();

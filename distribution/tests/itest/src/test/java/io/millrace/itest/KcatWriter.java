@@ -25,15 +25,32 @@ final class KcatWriter implements AutoCloseable {
     private KcatWriter(Process kcat, Path output) {
         this.kcat = kcat;
         this.output = output;
-        this.written = CompletableFuture.supplyAsync(this::write, Thread.ofPlatform().name("writer kcat")::start);
+        this.written =
+                CompletableFuture.supplyAsync(this::write, Thread.ofPlatform().name("writer kcat")::start);
     }
 
     /** Starts the writer, or returns empty if kcat is not installed. */
     static Optional<KcatWriter> start(String bootstrap, String topic) throws IOException {
         Path output = Files.createTempFile("millrace-kcat-", ".out");
         // Without -E, kcat exits when all nodes are down.
-        ProcessBuilder command = new ProcessBuilder("kcat", "-P", "-E", "-b", bootstrap, "-t", topic, "-p", "0", "-X", "enable.idempotence=true",
-                "-X", "socket.timeout.ms=5000", "-X", "reconnect.backoff.max.ms=1000").redirectErrorStream(true).redirectOutput(output.toFile());
+        ProcessBuilder command = new ProcessBuilder(
+                        "kcat",
+                        "-P",
+                        "-E",
+                        "-b",
+                        bootstrap,
+                        "-t",
+                        topic,
+                        "-p",
+                        "0",
+                        "-X",
+                        "enable.idempotence=true",
+                        "-X",
+                        "socket.timeout.ms=5000",
+                        "-X",
+                        "reconnect.backoff.max.ms=1000")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
         try {
             return Optional.of(new KcatWriter(command.start(), output));
         } catch (IOException e) {
@@ -62,7 +79,9 @@ final class KcatWriter implements AutoCloseable {
         stopped = true;
         boolean ended = kcat.waitFor(2, TimeUnit.MINUTES);
         String printed = Files.readString(output);
-        assertThat(ended && kcat.exitValue() == 0).as("kcat has delivered everything:%n%s", printed).isTrue();
+        assertThat(ended && kcat.exitValue() == 0)
+                .as("kcat has delivered everything:%n%s", printed)
+                .isTrue();
         return written.join();
     }
 

@@ -48,7 +48,14 @@ class LedgerFaultsIT {
     /** Shortens the time for which a plugin update is monitored before it counts as healthy. */
     private static final List<String> SHORT_UPDATE_WATCH = List.of("--set", "connect.update.watch.ms=500");
 
-    private enum Fault { NODE_KILLED, SERVER_KILLED, CONNECTIONS_CUT, SESSIONS_TERMINATED, SOURCES_UPDATED, SINKS_UPDATED }
+    private enum Fault {
+        NODE_KILLED,
+        SERVER_KILLED,
+        CONNECTIONS_CUT,
+        SESSIONS_TERMINATED,
+        SOURCES_UPDATED,
+        SINKS_UPDATED
+    }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path directory;
@@ -65,7 +72,8 @@ class LedgerFaultsIT {
         Map<Long, String> unequal = new TreeMap<>();
         String installation = System.getProperty("millrace.ledger.server");
         if (installation != null) {
-            Files.createSymbolicLink(Files.createDirectories(directory.resolve("postgres")).resolve("server"), Path.of(installation));
+            Files.createSymbolicLink(
+                    Files.createDirectories(directory.resolve("postgres")).resolve("server"), Path.of(installation));
         }
         postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
         proxy = CutProxy.to(postgres.port());
@@ -101,7 +109,8 @@ class LedgerFaultsIT {
             }
             Random random = new Random(first);
             for (int i = 0; i < FAULTS; i++) {
-                LockSupport.parkNanos(Duration.ofMillis(500 + random.nextInt(3_000)).toNanos());
+                LockSupport.parkNanos(
+                        Duration.ofMillis(500 + random.nextInt(3_000)).toNanos());
                 Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
                 System.out.println(fault);
                 inject(fault, data);
@@ -114,10 +123,13 @@ class LedgerFaultsIT {
                 String differences = awaitConvergence(lane);
                 if (!differences.isEmpty()) {
                     unequal.put(lane.seed(), differences);
-                    System.out.println("seed " + lane.seed() + ": " + differences + "\ntables were changed by " + String.join("\n", lane.changes()));
+                    System.out.println("seed " + lane.seed() + ": " + differences + "\ntables were changed by "
+                            + String.join("\n", lane.changes()));
                 }
             }
-            System.out.printf("done %d s after the last change%n", Duration.ofNanos(System.nanoTime() - ended).toSeconds());
+            System.out.printf(
+                    "done %d s after the last change%n",
+                    Duration.ofNanos(System.nanoTime() - ended).toSeconds());
         } finally {
             for (LedgerLane lane : lanes) {
                 lane.stop();
@@ -149,8 +161,11 @@ class LedgerFaultsIT {
             case SERVER_KILLED -> killServer();
             case CONNECTIONS_CUT -> proxy.cut();
             case SESSIONS_TERMINATED -> {
-                try (Connection connection = DriverManager.getConnection(postgres.url(), "postgres", ""); Statement statement = connection.createStatement()) {
-                    statement.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname IS NOT NULL");
+                try (Connection connection = DriverManager.getConnection(postgres.url(), "postgres", "");
+                        Statement statement = connection.createStatement()) {
+                    statement.execute(
+                            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND"
+                                    + " datname IS NOT NULL");
                 }
             }
             case SOURCES_UPDATED -> update("cdc");
@@ -162,7 +177,12 @@ class LedgerFaultsIT {
         Path file = directory.resolve(plugin + "-" + updates % 2 + ".jar");
         if (!Files.exists(file)) {
             try (Stream<Path> files = Files.list(Millrace.home().resolve("plugins"))) {
-                PluginFile.versioned(files.filter(bundle -> bundle.getFileName().toString().startsWith("millrace-" + plugin)).findFirst().orElseThrow(), "9.0." + updates % 2, file);
+                PluginFile.versioned(
+                        files.filter(bundle -> bundle.getFileName().toString().startsWith("millrace-" + plugin))
+                                .findFirst()
+                                .orElseThrow(),
+                        "9.0." + updates % 2,
+                        file);
             }
         }
         updates++;
@@ -170,7 +190,9 @@ class LedgerFaultsIT {
         long start = System.nanoTime();
         try {
             millrace.sendFile("PUT", "/plugins/" + plugin + "?filename=" + plugin + ".jar", file);
-            System.out.printf("updated in %d s%n", Duration.ofNanos(System.nanoTime() - start).toSeconds());
+            System.out.printf(
+                    "updated in %d s%n",
+                    Duration.ofNanos(System.nanoTime() - start).toSeconds());
         } catch (HttpTimeoutException e) {
             throw new AssertionError("the update of " + plugin + " did not finish:\n" + millrace.output(), e);
         } catch (IOException e) {
@@ -182,8 +204,11 @@ class LedgerFaultsIT {
 
     private void killServer() throws IOException, InterruptedException {
         Path pidFile = directory.resolve("postgres/data/postmaster.pid");
-        ProcessHandle server = ProcessHandle.of(Long.parseLong(Files.readAllLines(pidFile).getFirst().strip())).orElseThrow();
-        List<ProcessHandle> all = Stream.concat(Stream.of(server), server.descendants()).toList();
+        ProcessHandle server = ProcessHandle.of(
+                        Long.parseLong(Files.readAllLines(pidFile).getFirst().strip()))
+                .orElseThrow();
+        List<ProcessHandle> all =
+                Stream.concat(Stream.of(server), server.descendants()).toList();
         all.forEach(ProcessHandle::destroyForcibly);
         for (ProcessHandle process : all) {
             process.onExit().join();
@@ -193,11 +218,13 @@ class LedgerFaultsIT {
         postgres = EmbeddedPostgres.start(directory.resolve("postgres"), postgres.port());
     }
 
-    private void clean(List<LedgerLane> lanes, Path data, boolean all) throws IOException, InterruptedException, SQLException {
+    private void clean(List<LedgerLane> lanes, Path data, boolean all)
+            throws IOException, InterruptedException, SQLException {
         if (!all) {
             return;
         }
-        try (Connection connection = DriverManager.getConnection(postgres.url(), "postgres", ""); Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection(postgres.url(), "postgres", "");
+                Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active");
             for (LedgerLane lane : lanes) {
                 lane.drop(statement);

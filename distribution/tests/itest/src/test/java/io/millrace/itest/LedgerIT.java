@@ -59,10 +59,17 @@ class LedgerIT {
         int port = Millrace.freePort();
         Path data = directory.resolve("data");
         Millrace millrace = null;
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection source = connect(postgres); Connection copy = DriverManager.getConnection(target)) {
-            execute(source, "CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL, note text, changed timestamptz NOT NULL DEFAULT now())",
-                    "CREATE INDEX ON accounts (changed, id)", "INSERT INTO accounts SELECT n, 1000 FROM generate_series(1, " + ACCOUNTS + ") n",
-                    "CREATE TABLE entries (id bigserial PRIMARY KEY, account int NOT NULL, amount numeric(12, 2) NOT NULL, raw bytea, note text)");
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
+                Connection source = connect(postgres);
+                Connection copy = DriverManager.getConnection(target)) {
+            execute(
+                    source,
+                    "CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL, note text, changed"
+                            + " timestamptz NOT NULL DEFAULT now())",
+                    "CREATE INDEX ON accounts (changed, id)",
+                    "INSERT INTO accounts SELECT n, 1000 FROM generate_series(1, " + ACCOUNTS + ") n",
+                    "CREATE TABLE entries (id bigserial PRIMARY KEY, account int NOT NULL, amount numeric(12, 2) NOT"
+                            + " NULL, raw bytea, note text)");
             List<Thread> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Random random = new Random(seed + i);
@@ -83,7 +90,10 @@ class LedgerIT {
             assertThat(failures).isEmpty();
             List<String> entries = rows(source, ENTRIES);
             List<String> balances = rows(source, BALANCES);
-            millrace.await("all entries in the copy", TIMEOUT, () -> count(copy) >= entries.size() && balances.equals(rows(copy, BALANCES)));
+            millrace.await(
+                    "all entries in the copy",
+                    TIMEOUT,
+                    () -> count(copy) >= entries.size() && balances.equals(rows(copy, BALANCES)));
             List<String> copied = rows(copy, ENTRIES);
             assertThat(copied).as("duplicate entries").doesNotHaveDuplicates();
             assertThat(copied).isEqualTo(entries);
@@ -97,9 +107,11 @@ class LedgerIT {
     }
 
     private void transfer(EmbeddedPostgres postgres, Random random) {
-        try (Connection connection = connect(postgres); PreparedStatement change = connection.prepareStatement(
-                "UPDATE accounts SET balance = balance + ?, note = ?, changed = now() WHERE id = ?");
-                PreparedStatement entry = connection.prepareStatement("INSERT INTO entries (account, amount, raw, note) VALUES (?, ?, ?, ?)")) {
+        try (Connection connection = connect(postgres);
+                PreparedStatement change = connection.prepareStatement(
+                        "UPDATE accounts SET balance = balance + ?, note = ?, changed = now() WHERE id = ?");
+                PreparedStatement entry = connection.prepareStatement(
+                        "INSERT INTO entries (account, amount, raw, note) VALUES (?, ?, ?, ?)")) {
             connection.setAutoCommit(false);
             while (!stopped) {
                 int from = 1 + random.nextInt(ACCOUNTS - 1);
@@ -107,12 +119,21 @@ class LedgerIT {
                 // Lock the accounts in ascending order to avoid deadlocks.
                 for (int account : new int[] {from, from + 1 + random.nextInt(ACCOUNTS - from)}) {
                     int signed = account == from ? -amount : amount;
-                    String note = random.nextInt(5) == 0 ? null : "ü '\"\\ " + Integer.toString(random.nextInt(), 36).repeat(1 + random.nextInt(20));
+                    String note = random.nextInt(5) == 0
+                            ? null
+                            : "ü '\"\\ "
+                                    + Integer.toString(random.nextInt(), 36).repeat(1 + random.nextInt(20));
                     byte[] raw = new byte[random.nextInt(40)];
                     random.nextBytes(raw);
                     bind(change, signed, note, account);
-                    bind(entry, account, new BigDecimal(signed).movePointLeft(2), random.nextInt(5) == 0 ? null : raw, note);
-                    LockSupport.parkNanos(random.nextLong(Duration.ofMillis(random.nextInt(20) == 0 ? 300 : 10).toNanos()));
+                    bind(
+                            entry,
+                            account,
+                            new BigDecimal(signed).movePointLeft(2),
+                            random.nextInt(5) == 0 ? null : raw,
+                            note);
+                    LockSupport.parkNanos(random.nextLong(Duration.ofMillis(random.nextInt(20) == 0 ? 300 : 10)
+                            .toNanos()));
                 }
                 if (random.nextInt(10) == 0) {
                     connection.rollback();
@@ -136,27 +157,37 @@ class LedgerIT {
     private static void create(Millrace millrace, String source, String target) throws Exception {
         millrace.awaitPlugin("jdbc");
         millrace.sendFile("POST", "/plugins?filename=driver.jar", driver(target));
-        String json = "\"value.converter\": \"org.apache.kafka.connect.json.JsonConverter\", \"value.converter.schemas.enable\": \"true\", "
-                + "\"key.converter\": \"org.apache.kafka.connect.json.JsonConverter\"";
-        for (String[] table : new String[][] {{"accounts", "timestamp", "upsert", "record_key"}, {"entries", "incrementing", "insert", "none"}}) {
+        String json = "\"value.converter\": \"org.apache.kafka.connect.json.JsonConverter\","
+                + " \"value.converter.schemas.enable\": \"true\", \"key.converter\":"
+                + " \"org.apache.kafka.connect.json.JsonConverter\"";
+        for (String[] table : new String[][] {
+            {"accounts", "timestamp", "upsert", "record_key"}, {"entries", "incrementing", "insert", "none"}
+        }) {
             millrace.send("POST", "/connectors", """
-                    {"name": "from-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSourceConnector", "connection.url": "%2$s", "connection.user": "postgres",
-                     "table.whitelist": "%1$s", "mode": "%3$s", "timestamp.column.name": "changed", "topic.prefix": "ledger-", "poll.interval.ms": "50", %4$s}}"""
-                    .formatted(table[0], source, table[1], json));
+                {"name": "from-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSourceConnector", "connection.url": "%2$s", "connection.user": "postgres",
+                 "table.whitelist": "%1$s", "mode": "%3$s", "timestamp.column.name": "changed", "topic.prefix": "ledger-", "poll.interval.ms": "50", %4$s}}\
+                """.formatted(table[0], source, table[1], json));
             millrace.send("POST", "/connectors", """
-                    {"name": "to-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "connection.url": "%2$s", "topics": "ledger-%1$s",
-                     "table.name.format": "%1$s", "insert.mode": "%3$s", "pk.mode": "%4$s", "auto.create": "true", "retry.backoff.ms": "200",
-                     "consumer.override.auto.offset.reset": "earliest", %5$s}}""".formatted(table[0], target, table[2], table[3], json));
+                {"name": "to-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "connection.url": "%2$s", "topics": "ledger-%1$s",
+                 "table.name.format": "%1$s", "insert.mode": "%3$s", "pk.mode": "%4$s", "auto.create": "true", "retry.backoff.ms": "200",
+                 "consumer.override.auto.offset.reset": "earliest", %5$s}}\
+                """.formatted(table[0], target, table[2], table[3], json));
         }
     }
 
     /** Returns the driver jar that the test itself uses to read the copy. */
     static Path driver(String target) throws SQLException, URISyntaxException {
-        return Path.of(DriverManager.getDriver(target).getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
+        return Path.of(DriverManager.getDriver(target)
+                .getClass()
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
     }
 
     private static int count(Connection connection) {
-        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery("SELECT count(*) FROM entries")) {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT count(*) FROM entries")) {
             row.next();
             return row.getInt(1);
         } catch (SQLException _) {
@@ -168,15 +199,23 @@ class LedgerIT {
     /** Strips trailing zeros from numbers, because not every database keeps them. */
     private static List<String> rows(Connection connection, String sql) {
         List<String> rows = new ArrayList<>();
-        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(sql)) {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
             while (row.next()) {
                 List<String> values = new ArrayList<>();
                 for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
-                    values.add(switch (row.getMetaData().getColumnLabel(i)) {
-                        case "amount" -> new BigDecimal(row.getString(i)).stripTrailingZeros().toPlainString();
-                        case "raw" -> row.getBytes(i) == null ? null : HexFormat.of().formatHex(row.getBytes(i));
-                        default -> row.getString(i);
-                    });
+                    values.add(
+                            switch (row.getMetaData().getColumnLabel(i)) {
+                                case "amount" ->
+                                    new BigDecimal(row.getString(i))
+                                            .stripTrailingZeros()
+                                            .toPlainString();
+                                case "raw" ->
+                                    row.getBytes(i) == null
+                                            ? null
+                                            : HexFormat.of().formatHex(row.getBytes(i));
+                                default -> row.getString(i);
+                            });
                 }
                 rows.add(String.join("|", values.stream().map(String::valueOf).toList()));
             }

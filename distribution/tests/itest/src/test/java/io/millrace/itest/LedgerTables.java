@@ -20,8 +20,19 @@ final class LedgerTables {
 
     private static final int KEYS = 60;
     /** Lossless type conversions. */
-    private static final Map<String, String> WIDER = Map.of("smallint", "integer", "integer", "bigint", "bigint", "numeric", "character varying(5)", "text", "real", "double precision",
-            "numeric(12,2)", "numeric");
+    private static final Map<String, String> WIDER = Map.of(
+            "smallint",
+            "integer",
+            "integer",
+            "bigint",
+            "bigint",
+            "numeric",
+            "character varying(5)",
+            "text",
+            "real",
+            "double precision",
+            "numeric(12,2)",
+            "numeric");
 
     private final Map<String, Table> tables = new HashMap<>();
     private int nameCounter;
@@ -37,7 +48,9 @@ final class LedgerTables {
     private record Table(String name, List<Column> key, List<Column> others) {
 
         String condition(Random random) {
-            return key.stream().map(column -> column.name + " = " + keyValue(random, column)).collect(Collectors.joining(" AND "));
+            return key.stream()
+                    .map(column -> column.name + " = " + keyValue(random, column))
+                    .collect(Collectors.joining(" AND "));
         }
 
         Table with(List<Column> columns) {
@@ -69,15 +82,26 @@ final class LedgerTables {
     }
 
     private Table table(Random random, boolean plain) {
-        List<Column> key = LedgerValues.pick(random, List.of(List.of(new Column("id", "integer")), List.of(new Column("id", "bigint")), List.of(new Column("\"Key\"", "text")),
-                List.of(new Column("id", "uuid")), List.of(new Column("a", "integer"), new Column("b", "text"))));
+        List<Column> key = LedgerValues.pick(
+                random,
+                List.of(
+                        List.of(new Column("id", "integer")),
+                        List.of(new Column("id", "bigint")),
+                        List.of(new Column("\"Key\"", "text")),
+                        List.of(new Column("id", "uuid")),
+                        List.of(new Column("a", "integer"), new Column("b", "text"))));
         List<Column> others = IntStream.range(0, 3 + random.nextInt(6))
-                .mapToObj(_ -> new Column("c" + ++nameCounter, plain ? LedgerValues.plainType(random) : LedgerValues.type(random))).toList();
+                .mapToObj(_ -> new Column(
+                        "c" + ++nameCounter, plain ? LedgerValues.plainType(random) : LedgerValues.type(random)))
+                .toList();
         return new Table("t" + ++nameCounter, key, others);
     }
 
     private static String definition(Table table) {
-        return "CREATE TABLE " + table.name + " (" + Stream.concat(table.key.stream(), table.others.stream()).map(Column::toString).collect(Collectors.joining(", "))
+        return "CREATE TABLE " + table.name + " ("
+                + Stream.concat(table.key.stream(), table.others.stream())
+                        .map(Column::toString)
+                        .collect(Collectors.joining(", "))
                 + ", PRIMARY KEY (" + table.key.stream().map(Column::name).collect(Collectors.joining(", ")) + "))";
     }
 
@@ -97,14 +121,19 @@ final class LedgerTables {
             return insert(table, random);
         }
         if (kind < 75) {
-            List<Column> changed = table.others.stream().filter(_ -> random.nextInt(3) == 0).toList();
+            List<Column> changed =
+                    table.others.stream().filter(_ -> random.nextInt(3) == 0).toList();
             Column always = LedgerValues.pick(random, table.others);
-            return "UPDATE " + table.name + " SET " + Stream.concat(Stream.of(always), changed.stream().filter(column -> column != always))
-                    .map(column -> column.name + " = " + LedgerValues.value(random, column.type)).collect(Collectors.joining(", ")) + " WHERE " + table.condition(random);
+            return "UPDATE " + table.name + " SET "
+                    + Stream.concat(Stream.of(always), changed.stream().filter(column -> column != always))
+                            .map(column -> column.name + " = " + LedgerValues.value(random, column.type))
+                            .collect(Collectors.joining(", "))
+                    + " WHERE " + table.condition(random);
         }
         if (kind < 87) {
             Column moved = LedgerValues.pick(random, table.key);
-            return "UPDATE " + table.name + " SET " + moved.name + " = " + keyValue(random, moved) + " WHERE " + table.condition(random);
+            return "UPDATE " + table.name + " SET " + moved.name + " = " + keyValue(random, moved) + " WHERE "
+                    + table.condition(random);
         }
         if (kind < 89) {
             Column column = LedgerValues.pick(random, table.others);
@@ -114,9 +143,16 @@ final class LedgerTables {
     }
 
     private static String insert(Table table, Random random) {
-        List<Column> columns = Stream.concat(table.key.stream(), table.others.stream().filter(_ -> random.nextInt(5) > 0)).toList();
-        return "INSERT INTO " + table.name + " (" + columns.stream().map(Column::name).collect(Collectors.joining(", ")) + ") VALUES ("
-                + columns.stream().map(column -> table.key.contains(column) ? keyValue(random, column) : LedgerValues.value(random, column.type)).collect(Collectors.joining(", "))
+        List<Column> columns = Stream.concat(
+                        table.key.stream(), table.others.stream().filter(_ -> random.nextInt(5) > 0))
+                .toList();
+        return "INSERT INTO " + table.name + " ("
+                + columns.stream().map(Column::name).collect(Collectors.joining(", ")) + ") VALUES ("
+                + columns.stream()
+                        .map(column -> table.key.contains(column)
+                                ? keyValue(random, column)
+                                : LedgerValues.value(random, column.type))
+                        .collect(Collectors.joining(", "))
                 + ") ON CONFLICT DO NOTHING";
     }
 
@@ -157,7 +193,9 @@ final class LedgerTables {
                 alter += " RENAME COLUMN " + old.name + " TO " + added.name;
             }
             case 4 -> {
-                List<Column> narrow = columns.stream().filter(column -> WIDER.containsKey(column.type)).toList();
+                List<Column> narrow = columns.stream()
+                        .filter(column -> WIDER.containsKey(column.type))
+                        .toList();
                 if (narrow.isEmpty()) {
                     return "nothing";
                 }
@@ -171,7 +209,10 @@ final class LedgerTables {
                 }
                 columns = table.others;
                 Table created = table;
-                alter = definition(created) + "; " + IntStream.range(0, 20).mapToObj(_ -> insert(created, random)).collect(Collectors.joining("; "));
+                alter = definition(created) + "; "
+                        + IntStream.range(0, 20)
+                                .mapToObj(_ -> insert(created, random))
+                                .collect(Collectors.joining("; "));
             }
         }
         try (Statement statement = database.createStatement()) {

@@ -12,6 +12,7 @@ final class LedgerValues {
     private static final Map<String, List<String>> PLAIN = new LinkedHashMap<>();
     /** Types whose columns must already exist in the target. */
     private static final Map<String, List<String>> OTHERS = new LinkedHashMap<>();
+
     private static final int LARGE = 8;
 
     static {
@@ -28,11 +29,14 @@ final class LedgerValues {
         // In schemaless JSON, bytea cannot be distinguished from a string.
         OTHERS.put("bytea", List.of("\\x", "\\x00ff0102"));
         PLAIN.put("date", List.of("2026-03-01", "1500-02-28"));
-        PLAIN.put("timestamp with time zone", List.of("2026-03-01 10:11:12.123456+02", "1969-12-31 23:59:59.999999+00"));
+        PLAIN.put(
+                "timestamp with time zone", List.of("2026-03-01 10:11:12.123456+02", "1969-12-31 23:59:59.999999+00"));
         PLAIN.put("uuid", List.of("0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11"));
         PLAIN.put("jsonb", List.of("{\"a\": [1, 2.50]}", "null", "[]", "\"x\""));
         OTHERS.put("character(3)", List.of("EUR", "é", ""));
-        OTHERS.put("timestamp without time zone", List.of("2026-03-01 10:11:12.123456", "infinity", "0044-03-15 12:00 BC"));
+        OTHERS.put(
+                "timestamp without time zone",
+                List.of("2026-03-01 10:11:12.123456", "infinity", "0044-03-15 12:00 BC"));
         OTHERS.put("time without time zone", List.of("10:11:12.123456", "24:00:00"));
         OTHERS.put("interval", List.of("1 year 2 mons 3 days 04:05:06.789", "-1 mons +2 days -03:00"));
         OTHERS.put("json", List.of("{\"a\" : 1,  \"a\": [1, 2.50]}", "null"));
@@ -53,7 +57,8 @@ final class LedgerValues {
     }
 
     /** Creates the user-defined types among them. */
-    static final List<String> CUSTOM_TYPES = List.of("CREATE TYPE ledger_mood AS ENUM ('so so', 'Ok')", "CREATE TYPE ledger_address AS (street text, zip int)");
+    static final List<String> CUSTOM_TYPES = List.of(
+            "CREATE TYPE ledger_mood AS ENUM ('so so', 'Ok')", "CREATE TYPE ledger_address AS (street text, zip int)");
 
     private LedgerValues() {}
 
@@ -74,7 +79,8 @@ final class LedgerValues {
         if (random.nextInt(6) == 0) {
             return "NULL";
         }
-        String largeText = "(SELECT string_agg(md5(n || '" + random.nextInt() + "'), '') FROM generate_series(1, " + (80 + random.nextInt(800)) + ") n)";
+        String largeText = "(SELECT string_agg(md5(n || '" + random.nextInt() + "'), '') FROM generate_series(1, "
+                + (80 + random.nextInt(800)) + ") n)";
         if (random.nextInt(LARGE) == 0) {
             switch (type) {
                 case "text":
@@ -86,8 +92,9 @@ final class LedgerValues {
                 case "xml":
                     return "('<a>' || " + largeText + " || '</a>')::xml";
                 case "integer[]", "numeric(8,2)[]", "double precision[]", "text[]":
-                    return "(SELECT array_agg((hashint4(n + " + random.nextInt(1_000_000) + ") % 999999)::" + type.replace("[]", "") + ") FROM generate_series(1, "
-                            + (1_000 + random.nextInt(3_000)) + ") n)";
+                    return "(SELECT array_agg((hashint4(n + " + random.nextInt(1_000_000) + ") % 999999)::"
+                            + type.replace("[]", "") + ") FROM generate_series(1, " + (1_000 + random.nextInt(3_000))
+                            + ") n)";
                 default:
                     break;
             }

@@ -30,10 +30,11 @@ record LicenseIndex(List<Entry> entries) {
     }
 
     static LicenseIndex read(Path home) throws IOException {
-        return new LicenseIndex(Arrays.stream(Files.readString(home.resolve(FILE)).split("\n\n+"))
-                .filter(paragraph -> paragraph.startsWith("Library:"))
-                .map(LicenseIndex::parse)
-                .toList());
+        return new LicenseIndex(
+                Arrays.stream(Files.readString(home.resolve(FILE)).split("\n\n+"))
+                        .filter(paragraph -> paragraph.startsWith("Library:"))
+                        .map(LicenseIndex::parse)
+                        .toList());
     }
 
     /** Returns the relative paths of the files that every form of the distribution must include. */
@@ -50,14 +51,20 @@ record LicenseIndex(List<Entry> entries) {
     }
 
     private static Entry parse(String paragraph) {
-        Map<String, String> fields = paragraph.replaceAll("\n +", " ").lines()
+        Map<String, String> fields = paragraph
+                .replaceAll("\n +", " ")
+                .lines()
                 .map(line -> line.split(":", 2))
                 .collect(Collectors.toMap(field -> field[0], field -> field[1].strip()));
         List<String> texts = words(fields.getOrDefault("Texts", "")).stream()
                 .map(text -> Path.of(FILE).resolveSibling(text).normalize().toString())
                 .toList();
-        return new Entry(fields.get("Library"), fields.getOrDefault("License", ""), fields.getOrDefault("Source", ""),
-                words(fields.getOrDefault("Contents", "")), texts);
+        return new Entry(
+                fields.get("Library"),
+                fields.getOrDefault("License", ""),
+                fields.getOrDefault("Source", ""),
+                words(fields.getOrDefault("Contents", "")),
+                texts);
     }
 
     private static List<String> words(String value) {

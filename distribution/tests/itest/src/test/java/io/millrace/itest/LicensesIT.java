@@ -39,7 +39,9 @@ class LicensesIT {
                 .map(component -> component.getKey() + " at " + component.getValue())
                 .toList();
 
-        assertThat(unlisted).as("shipped without an entry; add one to " + LicenseIndex.FILE).isEmpty();
+        assertThat(unlisted)
+                .as("shipped without an entry; add one to " + LicenseIndex.FILE)
+                .isEmpty();
     }
 
     @Test
@@ -50,8 +52,13 @@ class LicensesIT {
                 .filter(pattern -> components.stream().noneMatch(name -> LicenseIndex.matches(pattern, name)))
                 .toList();
 
-        assertThat(stale).as("no longer shipped; remove it from " + LicenseIndex.FILE).isEmpty();
-        assertThat(entries).as("entries without Contents").filteredOn(entry -> entry.contents().isEmpty()).isEmpty();
+        assertThat(stale)
+                .as("no longer shipped; remove it from " + LicenseIndex.FILE)
+                .isEmpty();
+        assertThat(entries)
+                .as("entries without Contents")
+                .filteredOn(entry -> entry.contents().isEmpty())
+                .isEmpty();
     }
 
     @Test
@@ -59,7 +66,8 @@ class LicensesIT {
         for (Entry entry : entries) {
             assertThat(entry.license()).as("License of " + entry.library()).isNotEmpty();
             if (!entry.license().equals("public domain")) {
-                assertThat(entry.texts()).as("Texts of " + entry.library() + ", other than notices")
+                assertThat(entry.texts())
+                        .as("Texts of " + entry.library() + ", other than notices")
                         .anyMatch(text -> !text.endsWith("-NOTICE.txt"));
             }
             for (String text : entry.texts()) {
@@ -74,7 +82,9 @@ class LicensesIT {
         unused.removeAll(List.of("LICENSE", "NOTICE", LicenseIndex.FILE));
         entries.forEach(entry -> unused.removeAll(entry.texts()));
 
-        assertThat(unused).as("texts that no entry of " + LicenseIndex.FILE + " refers to").isEmpty();
+        assertThat(unused)
+                .as("texts that no entry of " + LicenseIndex.FILE + " refers to")
+                .isEmpty();
     }
 
     @Test
@@ -91,7 +101,8 @@ class LicensesIT {
         });
 
         assertThat(shipped.embeddedTexts()).isNotEmpty();
-        assertThat(missing).as("not in licenses/; extract it in distribution/assembly/src/main/ant/licenses.xml")
+        assertThat(missing)
+                .as("not in licenses/; extract it in distribution/assembly/src/main/ant/licenses.xml")
                 .isEmpty();
     }
 
@@ -99,7 +110,9 @@ class LicensesIT {
     void theNoticeSaysWhereTheSourceOfEplAndMplSoftwareIs() throws IOException {
         String notice = Files.readString(HOME.resolve("NOTICE"));
 
-        assertThat(entries).filteredOn(entry -> entry.license().matches("(EPL|MPL)-.*")).isNotEmpty()
+        assertThat(entries)
+                .filteredOn(entry -> entry.license().matches("(EPL|MPL)-.*"))
+                .isNotEmpty()
                 .allSatisfy(entry -> {
                     assertThat(entry.source()).startsWith("https://");
                     assertThat(notice).contains(entry.source());

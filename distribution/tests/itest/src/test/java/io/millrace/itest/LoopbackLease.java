@@ -13,6 +13,7 @@ final class LoopbackLease implements AutoCloseable {
 
     /** Below the ranges of FreePort and of outgoing connections. */
     private static final int PORT = 14_300;
+
     private static final int ADDRESSES = 254;
 
     private final ServerSocket socket;

@@ -27,10 +27,15 @@ class MixedLedgerIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
-    private enum Fault { NODE_KILLED, MARIADB_KILLED, CONNECTIONS_CUT }
+    private enum Fault {
+        NODE_KILLED,
+        MARIADB_KILLED,
+        CONNECTIONS_CUT
+    }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
+
     private final int port = Millrace.freePort();
     private Millrace millrace;
 
@@ -40,18 +45,24 @@ class MixedLedgerIT {
         long seed = Seed.get();
         System.out.println("-Dseed=" + seed);
         Random random = new Random(seed);
-        try (MySqlServer maria = MySqlServer.startMariaDb(directory); EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
+        try (MySqlServer maria = MySqlServer.startMariaDb(directory);
+                EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 CutProxy proxy = CutProxy.to(postgres.port())) {
             maria.run("CREATE DATABASE shop", "CREATE DATABASE back");
             String source = "jdbc:mariadb://" + maria.address() + "/shop?user=root";
-            List<String> copies = List.of("jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?user=postgres", "jdbc:sqlite:" + directory.resolve("copy.db"),
+            List<String> copies = List.of(
+                    "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?user=postgres",
+                    "jdbc:sqlite:" + directory.resolve("copy.db"),
                     source.replace("/shop", "/back"));
             millrace = Millrace.startOn(port, directory.resolve("data"));
             try (Payments payments = Payments.start(source, seed)) {
                 connect(maria, proxy, copies);
                 for (int i = 0; i < Integer.getInteger("millrace.ledger.mixed", 3); i++) {
                     Set<String> before = Payments.rows(copies.getLast());
-                    millrace.await("changes in the last copy", TIMEOUT, () -> !Payments.rows(copies.getLast()).equals(before));
+                    millrace.await(
+                            "changes in the last copy",
+                            TIMEOUT,
+                            () -> !Payments.rows(copies.getLast()).equals(before));
                     if (i % 3 == 0) {
                         payments.addColumn();
                     }
@@ -92,22 +103,34 @@ class MixedLedgerIT {
     private void connect(MySqlServer maria, CutProxy proxy, List<String> copies) throws Exception {
         millrace.awaitPlugin("jdbc");
         millrace.awaitPlugin("cdc");
-        Result installed = Millrace.command(TIMEOUT, "plugin", "install", "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final", "--data", directory.resolve("data").toString());
+        Result installed = Millrace.command(
+                TIMEOUT,
+                "plugin",
+                "install",
+                "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final",
+                "--data",
+                directory.resolve("data").toString());
         assertThat(installed.exitCode()).as(installed.output()).isZero();
         millrace.sendFile("POST", "/plugins?filename=sqlite.jar", LedgerIT.driver(copies.get(1)));
         millrace.send("PUT", "/connectors/from-mariadb/config", """
-                {"connector.class": "io.millrace.cdc.binlog.BinlogSourceConnector", "topic.prefix": "maria", "database.url": "mariadb://root@%s/shop"}""".formatted(maria.address()));
+            {"connector.class": "io.millrace.cdc.binlog.BinlogSourceConnector", "topic.prefix": "maria", "database.url": "mariadb://root@%s/shop"}\
+            """.formatted(maria.address()));
         sink("to-postgres", "maria.shop.payments", copies.getFirst());
-        millrace.await("the table in PostgreSQL", TIMEOUT, () -> !Payments.rows(copies.getFirst()).isEmpty());
+        millrace.await(
+                "the table in PostgreSQL",
+                TIMEOUT,
+                () -> !Payments.rows(copies.getFirst()).isEmpty());
         millrace.send("PUT", "/connectors/from-postgres/config", """
-                {"connector.class": "io.millrace.cdc.CdcSourceConnector", "topic.prefix": "pg", "database.url": "postgresql://postgres@127.0.0.1:%d/postgres"}""".formatted(proxy.port()));
+            {"connector.class": "io.millrace.cdc.CdcSourceConnector", "topic.prefix": "pg", "database.url": "postgresql://postgres@127.0.0.1:%d/postgres"}\
+            """.formatted(proxy.port()));
         sink("to-sqlite", "pg.public.payments", copies.get(1));
         sink("to-mariadb", "pg.public.payments", copies.getLast());
     }
 
     private void sink(String name, String topic, String url) throws Exception {
         millrace.send("PUT", "/connectors/" + name + "/config", """
-                {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "topics": "%s", "connection.url": "%s", "table.name.format": "payments", "insert.mode": "upsert",
-                 "pk.mode": "record_key", "delete.enabled": "true", "auto.create": "true", "auto.evolve": "true"}""".formatted(topic, url));
+            {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "topics": "%s", "connection.url": "%s", "table.name.format": "payments", "insert.mode": "upsert",
+             "pk.mode": "record_key", "delete.enabled": "true", "auto.create": "true", "auto.evolve": "true"}\
+            """.formatted(topic, url));
     }
 }

@@ -45,16 +45,28 @@ final class MySqlServer implements AutoCloseable {
     /** Starts MySQL, or skips the test if it is not installed. */
     static MySqlServer start(Path directory) throws IOException, InterruptedException {
         Optional<Path> program = findMysqld();
-        assumeTrue(program.isPresent(), "no MySQL server was found on the PATH or in -Dmysql.home; install conda-forge's package mysql-server");
+        assumeTrue(
+                program.isPresent(),
+                "no MySQL server was found on the PATH or in -Dmysql.home; install conda-forge's package mysql-server");
         String server = program.get().toString();
         Path data = directory.resolve("mysql");
         Path log = directory.resolve("mysql.log");
-        List<String> common = List.of("--no-defaults", "--user=" + System.getProperty("user.name"), "--datadir=" + data);
-        run(log, Stream.concat(Stream.of(server), Stream.concat(common.stream(), Stream.of("--initialize-insecure"))).toList());
+        List<String> common =
+                List.of("--no-defaults", "--user=" + System.getProperty("user.name"), "--datadir=" + data);
+        run(
+                log,
+                Stream.concat(Stream.of(server), Stream.concat(common.stream(), Stream.of("--initialize-insecure")))
+                        .toList());
         int port = FreePort.find();
         List<String> line = new ArrayList<>(List.of(server));
         line.addAll(common);
-        line.addAll(List.of("--port=" + port, "--bind-address=127.0.0.1", "--socket=" + data.resolve("s"), "--mysqlx=OFF", "--gtid-mode=ON", "--enforce-gtid-consistency=ON"));
+        line.addAll(List.of(
+                "--port=" + port,
+                "--bind-address=127.0.0.1",
+                "--socket=" + data.resolve("s"),
+                "--mysqlx=OFF",
+                "--gtid-mode=ON",
+                "--enforce-gtid-consistency=ON"));
         return new MySqlServer("mysql", line, log, port).launch();
     }
 
@@ -64,14 +76,41 @@ final class MySqlServer implements AutoCloseable {
         Path data = directory.resolve("mariadb");
         Path log = directory.resolve("mariadb.log");
         String user = "--user=" + System.getProperty("user.name");
-        run(log, List.of("mariadb-install-db", "--no-defaults", user, "--datadir=" + data, "--auth-root-authentication-method=normal", "--skip-test-db"));
+        run(
+                log,
+                List.of(
+                        "mariadb-install-db",
+                        "--no-defaults",
+                        user,
+                        "--datadir=" + data,
+                        "--auth-root-authentication-method=normal",
+                        "--skip-test-db"));
         int port = FreePort.find();
-        return new MySqlServer("mariadb", List.of(MARIADB.toString(), "--no-defaults", user, "--datadir=" + data, "--port=" + port, "--bind-address=127.0.0.1",
-                "--socket=" + data.resolve("s"), "--log-bin=log", "--binlog-format=ROW", "--sync-binlog=1", "--server-id=1", "--character-set-server=utf8mb4"), log, port).launch();
+        return new MySqlServer(
+                        "mariadb",
+                        List.of(
+                                MARIADB.toString(),
+                                "--no-defaults",
+                                user,
+                                "--datadir=" + data,
+                                "--port=" + port,
+                                "--bind-address=127.0.0.1",
+                                "--socket=" + data.resolve("s"),
+                                "--log-bin=log",
+                                "--binlog-format=ROW",
+                                "--sync-binlog=1",
+                                "--server-id=1",
+                                "--character-set-server=utf8mb4"),
+                        log,
+                        port)
+                .launch();
     }
 
     private MySqlServer launch() throws IOException {
-        process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!isReady()) {
             if (System.nanoTime() > deadline || !process.isAlive()) {
@@ -92,18 +131,34 @@ final class MySqlServer implements AutoCloseable {
     /** Checks the version, because Debian's {@code mysqld} is MariaDB. */
     private static Optional<Path> findMysqld() {
         String home = System.getProperty("mysql.home");
-        return (home == null ? Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(Path::of) : Stream.of(Path.of(home, "bin")))
-                .map(directory -> directory.resolve("mysqld")).filter(Files::isExecutable).filter(program -> {
+        return (home == null
+                        ? Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+                                .map(Path::of)
+                        : Stream.of(Path.of(home, "bin")))
+                .map(directory -> directory.resolve("mysqld"))
+                .filter(Files::isExecutable)
+                .filter(program -> {
                     try {
-                        return !Result.of(Duration.ofSeconds(20), List.of(program.toString(), "--version"), java.util.Map.of()).output().contains("MariaDB");
+                        return !Result.of(
+                                        Duration.ofSeconds(20),
+                                        List.of(program.toString(), "--version"),
+                                        java.util.Map.of())
+                                .output()
+                                .contains("MariaDB");
                     } catch (IOException | InterruptedException e) {
                         return false;
                     }
-                }).findFirst();
+                })
+                .findFirst();
     }
 
     private static void run(Path output, List<String> line) throws IOException, InterruptedException {
-        if (new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor() != 0) {
+        if (new ProcessBuilder(line)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start()
+                        .waitFor()
+                != 0) {
             throw new AssertionError(String.join(" ", line) + " failed: " + Files.readString(output));
         }
     }
@@ -123,11 +178,13 @@ final class MySqlServer implements AutoCloseable {
     }
 
     private Connection connect() throws SQLException {
-        return DriverManager.getConnection("jdbc:" + kind + "://" + address() + "/?allowPublicKeyRetrieval=true", "root", "");
+        return DriverManager.getConnection(
+                "jdbc:" + kind + "://" + address() + "/?allowPublicKeyRetrieval=true", "root", "");
     }
 
     void run(String... statements) throws SQLException {
-        try (Connection connection = connect(); Statement statement = connection.createStatement()) {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
             }
@@ -136,7 +193,9 @@ final class MySqlServer implements AutoCloseable {
 
     /** Returns the first column of all rows. */
     List<String> column(String query) {
-        try (Connection connection = connect(); Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(query)) {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
             List<String> values = new ArrayList<>();
             while (row.next()) {
                 values.add(row.getString(1));

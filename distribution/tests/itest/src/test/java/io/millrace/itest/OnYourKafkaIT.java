@@ -92,7 +92,8 @@ class OnYourKafkaIT {
         private void run() {
             try (PreparedStatement row = database.prepareStatement("INSERT INTO entries VALUES (?, 1)")) {
                 for (int number = 0; !stop.await(5, TimeUnit.MILLISECONDS); number++) {
-                    Files.writeString(file, "line " + number + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                    Files.writeString(
+                            file, "line " + number + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                     row.setInt(1, number);
                     row.execute();
                 }
@@ -130,7 +131,9 @@ class OnYourKafkaIT {
     private static void awaitGrowth(Path delivered, TopicTail captured) {
         int lines = lines(delivered).size();
         int rows = captured.size();
-        await("the sink continues after " + lines + " lines", () -> lines(delivered).size() > lines + 50);
+        await(
+                "the sink continues after " + lines + " lines",
+                () -> lines(delivered).size() > lines + 50);
         await("the CDC connector continues after " + rows + " rows", () -> captured.size() > rows + 50);
     }
 
@@ -140,15 +143,30 @@ class OnYourKafkaIT {
         Path source = directory.resolve("source.txt");
         Path delivered = directory.resolve("delivered.txt");
         Path plugins = Files.createDirectories(directory.resolve("plugins"));
-        Result unpacked = Result.of(TIMEOUT, List.of("tar", "-xzf", Path.of("target/plugins/debezium-connector-postgres-plugin.tar.gz").toAbsolutePath().toString(), "-C",
-                plugins.toString()), Map.of());
+        Result unpacked = Result.of(
+                TIMEOUT,
+                List.of(
+                        "tar",
+                        "-xzf",
+                        Path.of("target/plugins/debezium-connector-postgres-plugin.tar.gz")
+                                .toAbsolutePath()
+                                .toString(),
+                        "-C",
+                        plugins.toString()),
+                Map.of());
         assertThat(unpacked.exitCode()).as(unpacked.output()).isZero();
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection database = DriverManager.getConnection(postgres.url(), "postgres", "")) {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
+                Connection database = DriverManager.getConnection(postgres.url(), "postgres", "")) {
             try (Statement statement = database.createStatement()) {
                 statement.execute("CREATE TABLE entries (id int PRIMARY KEY, amount int)");
             }
-            try (Load load = new Load(source, database); TopicTail captured = new TopicTail(kafka.bootstrap(), "shop.public.entries")) {
-                ConnectWorker worker = ConnectWorker.start(directory, kafka.bootstrap(), Path.of("target/plugins/connect-file.jar"), true,
+            try (Load load = new Load(source, database);
+                    TopicTail captured = new TopicTail(kafka.bootstrap(), "shop.public.entries")) {
+                ConnectWorker worker = ConnectWorker.start(
+                        directory,
+                        kafka.bootstrap(),
+                        Path.of("target/plugins/connect-file.jar"),
+                        true,
                         "plugin.discovery=service_load\noffset.flush.interval.ms=1000");
                 try (worker) {
                     putAll(worker, source, delivered, postgres.port());
@@ -158,7 +176,10 @@ class OnYourKafkaIT {
                     awaitGrowth(delivered, captured);
                 }
                 for (int change = Integer.getInteger("millrace.changes", 1); change > 0; change--) {
-                    try (Millrace millrace = Millrace.start(directory.resolve("data"), "--connect-distributed", worker.properties().toString())) {
+                    try (Millrace millrace = Millrace.start(
+                            directory.resolve("data"),
+                            "--connect-distributed",
+                            worker.properties().toString())) {
                         assertThat(millrace.output()).contains("no meaning here: plugin.discovery");
                         awaitGrowth(delivered, captured);
                     }
@@ -166,21 +187,31 @@ class OnYourKafkaIT {
                         awaitGrowth(delivered, captured);
                         if (change == 1) {
                             load.close();
-                            await("everything is delivered", () -> lines(delivered).contains(lines(source).getLast()));
-                            await("everything is captured", () -> captured.last().contains("\"id\":" + (lines(source).size() - 1) + ","));
+                            await(
+                                    "everything is delivered",
+                                    () -> lines(delivered)
+                                            .contains(lines(source).getLast()));
+                            await(
+                                    "everything is captured",
+                                    () -> captured.last()
+                                            .contains("\"id\":" + (lines(source).size() - 1) + ","));
                         }
                     }
                 }
             }
         }
         assertThat(TopicTail.committed(kafka.bootstrap(), "lines")).isEqualTo(lines(source));
-        assertThat(TopicTail.committed(kafka.bootstrap(), "shop.public.entries").stream().map(OnYourKafkaIT::id).toList())
+        assertThat(TopicTail.committed(kafka.bootstrap(), "shop.public.entries").stream()
+                        .map(OnYourKafkaIT::id)
+                        .toList())
                 .isEqualTo(IntStream.range(0, lines(source).size()).boxed().toList());
         assertThat(lines(delivered)).containsAll(lines(source));
     }
 
     private static boolean isStreaming(Connection database) {
-        try (Statement statement = database.createStatement(); ResultSet slots = statement.executeQuery("SELECT 1 FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL")) {
+        try (Statement statement = database.createStatement();
+                ResultSet slots = statement.executeQuery(
+                        "SELECT 1 FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL")) {
             return slots.next();
         } catch (SQLException e) {
             throw new IllegalStateException(e);
@@ -193,14 +224,21 @@ class OnYourKafkaIT {
 
     private static void putAll(ConnectWorker worker, Path source, Path delivered, int postgres) throws Exception {
         String strings = "\"value.converter\": \"org.apache.kafka.connect.storage.StringConverter\"";
-        Map<String, String> configs = Map.of("in", """
-                {"connector.class": "FileStreamSource", "file": "%s", "topic": "lines", "exactly.once.support": "required", %s}""".formatted(source, strings), "out", """
-                {"connector.class": "FileStreamSink", "file": "%s", "topics": "lines", %s}""".formatted(delivered, strings), "rows", """
-                {"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput", "topic.prefix": "shop", "database.hostname": "127.0.0.1",
-                 "database.port": "%d", "database.user": "postgres", "database.password": "none", "database.dbname": "postgres", "exactly.once.support": "required",
-                 "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "false"}""".formatted(postgres));
+        Map<String, String> configs = Map.of(
+                "in", """
+                    {"connector.class": "FileStreamSource", "file": "%s", "topic": "lines", "exactly.once.support": "required", %s}\
+                    """.formatted(source, strings), "out", """
+                        {"connector.class": "FileStreamSink", "file": "%s", "topics": "lines", %s}\
+                        """.formatted(delivered, strings), "rows", """
+                            {"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput", "topic.prefix": "shop", "database.hostname": "127.0.0.1",
+                             "database.port": "%d", "database.user": "postgres", "database.password": "none", "database.dbname": "postgres", "exactly.once.support": "required",
+                             "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "false"}\
+                            """.formatted(
+                                postgres));
         for (Map.Entry<String, String> config : configs.entrySet()) {
-            assertThat(worker.send("PUT", "/connectors/" + config.getKey() + "/config", config.getValue()).statusCode()).isEqualTo(201);
+            assertThat(worker.send("PUT", "/connectors/" + config.getKey() + "/config", config.getValue())
+                            .statusCode())
+                    .isEqualTo(201);
         }
     }
 
@@ -218,16 +256,44 @@ class OnYourKafkaIT {
     void anUnrelatedTopicIsReportedAndNotWrittenTo() throws Exception {
         TopicPartition customers = new TopicPartition("customers", 0);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()));
-                KafkaProducer<String, String> producer = new KafkaProducer<>(Map.of("bootstrap.servers", kafka.bootstrap()), new StringSerializer(), new StringSerializer())) {
-            admin.createTopics(List.of(new NewTopic("customers", 1, (short) 1))).all().get();
+                KafkaProducer<String, String> producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", kafka.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("customers", 1, (short) 1)))
+                    .all()
+                    .get();
             producer.send(new ProducerRecord<>("customers", "ada", "London")).get();
-            try (Millrace millrace = Millrace.fork(directory.resolve("data"), "start", "--kafka", kafka.bootstrap(), "--set", "config.storage.topic=customers")) {
-                millrace.await("the cleanup policy to be reported", TIMEOUT, () -> connectorsOrError(millrace).contains("customers (config.storage.topic) has cleanup.policy=delete"));
+            try (Millrace millrace = Millrace.fork(
+                    directory.resolve("data"),
+                    "start",
+                    "--kafka",
+                    kafka.bootstrap(),
+                    "--set",
+                    "config.storage.topic=customers")) {
+                millrace.await(
+                        "the cleanup policy to be reported",
+                        TIMEOUT,
+                        () -> connectorsOrError(millrace)
+                                .contains("customers (config.storage.topic) has cleanup.policy=delete"));
                 ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "customers");
-                admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET)))).all().get();
-                millrace.await("the unexpected content to be reported", TIMEOUT, () -> connectorsOrError(millrace).contains("holds something else, such as key ada at offset 0"));
+                admin.incrementalAlterConfigs(Map.of(
+                                topic,
+                                List.of(new AlterConfigOp(
+                                        new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET))))
+                        .all()
+                        .get();
+                millrace.await(
+                        "the unexpected content to be reported",
+                        TIMEOUT,
+                        () -> connectorsOrError(millrace)
+                                .contains("holds something else, such as key ada at offset 0"));
             }
-            assertThat(admin.listOffsets(Map.of(customers, OffsetSpec.latest())).partitionResult(customers).get().offset()).isEqualTo(1);
+            assertThat(admin.listOffsets(Map.of(customers, OffsetSpec.latest()))
+                            .partitionResult(customers)
+                            .get()
+                            .offset())
+                    .isEqualTo(1);
         }
     }
 
@@ -235,19 +301,32 @@ class OnYourKafkaIT {
     @Test
     void onlyTasksOfALeavingOrJoiningNodeMoveAndNoneRunsTwice() throws Exception {
         DiaryConnectors connectors = new DiaryConnectors(directory);
-        String[] options = {"start", "--kafka", kafka.bootstrap(), "--set", "group.id=pauses", "--set", "session.timeout.ms=6000", "--plugins",
-                Files.createDirectories(directory.resolve("plugins")).toString()};
+        String[] options = {
+            "start",
+            "--kafka",
+            kafka.bootstrap(),
+            "--set",
+            "group.id=pauses",
+            "--set",
+            "session.timeout.ms=6000",
+            "--plugins",
+            Files.createDirectories(directory.resolve("plugins")).toString()
+        };
         Files.move(connectors.jar("diary"), directory.resolve("plugins/diary.jar"));
         try (Millrace first = Millrace.fork(directory.resolve("first"), options)) {
             first.awaitReady();
-            try (Millrace second = Millrace.fork(directory.resolve("second"), options); Millrace third = Millrace.fork(directory.resolve("third"), options)) {
+            try (Millrace second = Millrace.fork(directory.resolve("second"), options);
+                    Millrace third = Millrace.fork(directory.resolve("third"), options)) {
                 connectors.source(first, "reads", "\"tasks.max\": \"" + TASKS + "\", \"pause.ms\": \"20\",");
                 Assignment all = Assignment.await(connectors, second, first, second, third);
                 String before = lastStatus();
                 first.signal("STOP");
                 Assignment others = Assignment.await(connectors, second, second, third);
                 others.assertMoved(all, first);
-                second.await("the connector to run on another node", TIMEOUT, () -> !lastStatus().equals(before) && lastStatus().contains("RUNNING"));
+                second.await(
+                        "the connector to run on another node",
+                        TIMEOUT,
+                        () -> !lastStatus().equals(before) && lastStatus().contains("RUNNING"));
                 String after = lastStatus();
                 first.signal("CONT");
                 Assignment again = Assignment.await(connectors, second, first, second, third);
@@ -261,9 +340,13 @@ class OnYourKafkaIT {
                 Assignment.await(connectors, second, second).assertMoved(without, third);
             }
         }
-        Map<String, List<String>> counted = TopicTail.committed(kafka.bootstrap(), "reads").stream().collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf(':'))));
+        Map<String, List<String>> counted = TopicTail.committed(kafka.bootstrap(), "reads").stream()
+                .collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf(':'))));
         assertThat(counted).hasSize(TASKS);
-        counted.forEach((task, lines) -> assertThat(lines).isEqualTo(IntStream.range(0, lines.size()).mapToObj(number -> task + ":" + number).toList()));
+        counted.forEach((task, lines) -> assertThat(lines)
+                .isEqualTo(IntStream.range(0, lines.size())
+                        .mapToObj(number -> task + ":" + number)
+                        .toList()));
     }
 
     /**
@@ -279,15 +362,26 @@ class OnYourKafkaIT {
             observer.await("all tasks run on " + nodes.length + " nodes", TIMEOUT, () -> {
                 workers.clear();
                 try {
-                    observer.get("/connectors/reads/status").path("tasks").forEach(task -> workers.add(task.path("state").asText() + " " + task.path("worker_id").asText()));
+                    observer.get("/connectors/reads/status")
+                            .path("tasks")
+                            .forEach(task -> workers.add(task.path("state").asText() + " "
+                                    + task.path("worker_id").asText()));
                 } catch (IOException e) {
                     return false;
                 } catch (InterruptedException e) {
                     throw new AssertionError(e);
                 }
-                return workers.size() == TASKS && Set.copyOf(workers).equals(Stream.of(nodes).map(Assignment::running).collect(Collectors.toSet()));
+                return workers.size() == TASKS
+                        && Set.copyOf(workers)
+                                .equals(Stream.of(nodes)
+                                        .map(Assignment::running)
+                                        .collect(Collectors.toSet()));
             });
-            return new Assignment(List.copyOf(workers), IntStream.range(0, TASKS).mapToObj(task -> connectors.starts("reads", "task " + task)).toList());
+            return new Assignment(
+                    List.copyOf(workers),
+                    IntStream.range(0, TASKS)
+                            .mapToObj(task -> connectors.starts("reads", "task " + task))
+                            .toList());
         }
 
         private static String running(Millrace node) {
@@ -299,16 +393,23 @@ class OnYourKafkaIT {
             Set<String> left = Stream.of(from).map(Assignment::running).collect(Collectors.toSet());
             for (int task = 0; task < TASKS; task++) {
                 boolean moved = !workers.get(task).equals(before.workers.get(task));
-                assertThat(!moved || left.contains(before.workers.get(task))).as("task %d moves from %s to %s", task, before.workers.get(task), workers.get(task)).isTrue();
-                assertThat(starts.get(task)).as("starts of task %d", task).isEqualTo(before.starts.get(task) + (moved ? 1 : 0));
+                assertThat(!moved || left.contains(before.workers.get(task)))
+                        .as("task %d moves from %s to %s", task, before.workers.get(task), workers.get(task))
+                        .isTrue();
+                assertThat(starts.get(task))
+                        .as("starts of task %d", task)
+                        .isEqualTo(before.starts.get(task) + (moved ? 1 : 0));
             }
         }
     }
 
     /** Returns the last status record of the connector "reads", or an empty string if there is none. */
     private static String lastStatus() {
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", kafka.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
-            List<TopicPartition> partitions = consumer.partitionsFor("pauses-status").stream().map(info -> new TopicPartition(info.topic(), info.partition())).toList();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", kafka.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
+            List<TopicPartition> partitions = consumer.partitionsFor("pauses-status").stream()
+                    .map(info -> new TopicPartition(info.topic(), info.partition()))
+                    .toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);

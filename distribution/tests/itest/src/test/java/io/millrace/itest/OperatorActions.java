@@ -42,10 +42,13 @@ final class OperatorActions implements AutoCloseable {
     /** Waits until every partition has three replicas, all in sync, so that one disk may be lost. */
     void awaitFullReplication() {
         retry("full replication", () -> {
-            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .get();
             return admin.describeTopics(topics).allTopicNames().get().values().stream()
                     .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(partition -> partition.replicas().size() == REPLICAS && partition.isr().size() == REPLICAS);
+                    .allMatch(partition -> partition.replicas().size() == REPLICAS
+                            && partition.isr().size() == REPLICAS);
         });
     }
 
@@ -58,9 +61,13 @@ final class OperatorActions implements AutoCloseable {
     }
 
     private void reassign(TopicPartition partition, Optional<NewPartitionReassignment> target) {
-        retry("the reassignment of " + partition, () -> succeeds(
-                () -> admin.alterPartitionReassignments(Map.of(partition, target)).all().get(),
-                NoReassignmentInProgressException.class));
+        retry(
+                "the reassignment of " + partition,
+                () -> succeeds(
+                        () -> admin.alterPartitionReassignments(Map.of(partition, target))
+                                .all()
+                                .get(),
+                        NoReassignmentInProgressException.class));
     }
 
     /** @param value null for the default */
@@ -77,7 +84,8 @@ final class OperatorActions implements AutoCloseable {
     }
 
     void unregister(int node) {
-        retry("node " + node + " to be unregistered",
+        retry(
+                "node " + node + " to be unregistered",
                 () -> succeeds(() -> admin.unregisterBroker(node).all().get(), BrokerIdNotRegisteredException.class));
     }
 
@@ -113,7 +121,8 @@ final class OperatorActions implements AutoCloseable {
     static String damage(Path log, Random random) throws IOException {
         List<Path> segments;
         try (Stream<Path> files = Files.list(log)) {
-            segments = files.filter(file -> file.toString().endsWith(".log") && file.toFile().length() > 0)
+            segments = files.filter(file ->
+                            file.toString().endsWith(".log") && file.toFile().length() > 0)
                     .sorted()
                     .toList();
         }
@@ -142,7 +151,11 @@ final class OperatorActions implements AutoCloseable {
         delete(to);
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+                Files.copy(
+                        file,
+                        to.resolve(from.relativize(file)),
+                        StandardCopyOption.COPY_ATTRIBUTES,
+                        LinkOption.NOFOLLOW_LINKS);
             }
         }
     }

@@ -25,8 +25,11 @@ record PageBlock(int line, String language, String text, String file) {
             String before = page.substring(end, block.start());
             Matcher file = FILE.matcher(before.substring(before.stripTrailing().lastIndexOf("\n\n") + 1));
             Matcher type = CLASS.matcher(block.group(2));
-            String name = block.group(1).isEmpty() ? "" : type.find() ? type.group(1) + ".java" : file.find() ? file.group(1) : "";
-            blocks.add(new PageBlock((int) page.substring(0, block.start()).lines().count() + 1, block.group(1), block.group(2), name));
+            String name = block.group(1).isEmpty()
+                    ? ""
+                    : type.find() ? type.group(1) + ".java" : file.find() ? file.group(1) : "";
+            blocks.add(new PageBlock(
+                    (int) page.substring(0, block.start()).lines().count() + 1, block.group(1), block.group(2), name));
             end = block.end();
         }
         return blocks;

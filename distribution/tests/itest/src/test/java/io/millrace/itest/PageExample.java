@@ -20,7 +20,10 @@ record PageExample(String command, String printed) {
 
     /** Returns the examples of all command blocks. */
     static List<PageExample> of(String page) {
-        return PageBlock.of(page).stream().filter(PageBlock::isCommands).flatMap(block -> of(block).stream()).toList();
+        return PageBlock.of(page).stream()
+                .filter(PageBlock::isCommands)
+                .flatMap(block -> of(block).stream())
+                .toList();
     }
 
     /** Returns each command that follows a prompt, or the whole block if it has no prompt. */
@@ -39,7 +42,8 @@ record PageExample(String command, String printed) {
     }
 
     boolean prints(String output) {
-        String expected = Stream.of(ANYTHING.split(printed, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
+        String expected =
+                Stream.of(ANYTHING.split(printed, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
         return Pattern.compile(expected, Pattern.DOTALL).matcher(output.strip()).matches();
     }
 }

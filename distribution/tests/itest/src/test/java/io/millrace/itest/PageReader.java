@@ -28,10 +28,11 @@ final class PageReader implements AutoCloseable {
     private static final Pattern STARTED = Pattern.compile("as process (\\d+);");
     /** A failing command ends its block but not the page, so that one run reports all broken examples. */
     private static final String PREAMBLE = """
-            set -E -o pipefail
-            trap '[ -z "$FUNCNAME" ] || return 1' ERR
-            curl() { command curl --fail-with-body -sS "$@"; }
-            """;
+        set -E -o pipefail
+        trap '[ -z "$FUNCNAME" ] || return 1' ERR
+        curl() { command curl --fail-with-body -sS "$@"; }
+        """;
+
     private static final String COMMANDS = "reader-commands.sh";
 
     private final Path home;
@@ -50,17 +51,48 @@ final class PageReader implements AutoCloseable {
         replacements.put("127.0.0.1:9092", "127.0.0.1:" + kafka);
         replacements.put("localhost:8083", "localhost:" + http);
         Path java = Path.of(System.getProperty("java.home"), "bin");
-        environment.putAll(Map.of("PATH", commands + ":" + java + ":" + System.getenv("PATH"), "XDG_STATE_HOME", home.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "",
-                "KAFKA_PORT", kafka, "HTTP_PORT", http, "MILLRACE_HOME", Millrace.home().toString(), "READER", home.toString(),
-                "JAVA", java.resolve("java").toString()));
-        environment.put("KAFKA_LIBS", Path.of(System.getProperty("kafka.peer.libs")).toAbsolutePath().normalize().toString());
+        environment.putAll(Map.of(
+                "PATH",
+                commands + ":" + java + ":" + System.getenv("PATH"),
+                "XDG_STATE_HOME",
+                home.resolve("state").toString(),
+                "MILLRACE_URL",
+                "",
+                "MILLRACE_DATA",
+                "",
+                "KAFKA_PORT",
+                kafka,
+                "HTTP_PORT",
+                http,
+                "MILLRACE_HOME",
+                Millrace.home().toString(),
+                "READER",
+                home.toString(),
+                "JAVA",
+                java.resolve("java").toString()));
+        environment.put(
+                "KAFKA_LIBS",
+                Path.of(System.getProperty("kafka.peer.libs"))
+                        .toAbsolutePath()
+                        .normalize()
+                        .toString());
         Path script = commands.resolve(COMMANDS);
         try (var text = PageReader.class.getResourceAsStream(COMMANDS)) {
             Files.copy(text, script);
         }
         assertThat(script.toFile().setExecutable(true)).isTrue();
-        for (String name : List.of("millrace", "kafka-acls", "kafka-configs", "kafka-console-producer", "kafka-delegation-tokens", "kafka-leader-election", "kafka-log-dirs",
-                "kafka-metadata-quorum", "kafka-reassign-partitions", "kafka-topics", "kafka-transactions")) {
+        for (String name : List.of(
+                "millrace",
+                "kafka-acls",
+                "kafka-configs",
+                "kafka-console-producer",
+                "kafka-delegation-tokens",
+                "kafka-leader-election",
+                "kafka-log-dirs",
+                "kafka-metadata-quorum",
+                "kafka-reassign-partitions",
+                "kafka-topics",
+                "kafka-transactions")) {
             Files.createSymbolicLink(commands.resolve(name), script);
             Files.createSymbolicLink(commands.resolve(name + ".sh"), script);
         }
@@ -86,7 +118,9 @@ final class PageReader implements AutoCloseable {
     private String substitute(String text) {
         // Longest first, because one text may be a prefix of another.
         String result = text;
-        for (String original : replacements.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed()).toList()) {
+        for (String original : replacements.keySet().stream()
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList()) {
             result = result.replace(original, replacements.get(original));
         }
         return result;
@@ -108,9 +142,13 @@ final class PageReader implements AutoCloseable {
         StringBuilder script = new StringBuilder(PREAMBLE);
         List<ExampleRun> runs = new ArrayList<>();
         Set<String> matched = new HashSet<>();
-        for (PageBlock block : PageBlock.of(Files.readString(Path.of("..", "..", "..").resolve(page)))) {
+        for (PageBlock block :
+                PageBlock.of(Files.readString(Path.of("..", "..", "..").resolve(page)))) {
             String text = substitute(block.text());
-            String prefix = overrides.keySet().stream().filter(block.text()::startsWith).max(Comparator.comparingInt(String::length)).orElse(null);
+            String prefix = overrides.keySet().stream()
+                    .filter(block.text()::startsWith)
+                    .max(Comparator.comparingInt(String::length))
+                    .orElse(null);
             String override = prefix == null ? null : overrides.get(prefix);
             matched.add(prefix);
             if (!block.file().isEmpty()) {
@@ -118,11 +156,21 @@ final class PageReader implements AutoCloseable {
             }
             if (override != null) {
                 Path file = Files.writeString(notes.resolve("block-" + block.line()), text);
-                add(runs, script, notes, page, block, new PageExample("BLOCK='" + file + "'\n" + substitute(override.replaceFirst("\\+$", "")), null));
+                add(
+                        runs,
+                        script,
+                        notes,
+                        page,
+                        block,
+                        new PageExample(
+                                "BLOCK='" + file + "'\n" + substitute(override.replaceFirst("\\+$", "")), null));
             }
             if (override == null || override.endsWith("+")) {
-                assertThat(block.isCommands() || !block.file().isEmpty()).as("%s:%d: a %s block needs a file name before it, or an override", page, block.line(),
-                        block.language()).isTrue();
+                assertThat(block.isCommands() || !block.file().isEmpty())
+                        .as(
+                                "%s:%d: a %s block needs a file name before it, or an override",
+                                page, block.line(), block.language())
+                        .isTrue();
                 if (block.isCommands()) {
                     for (PageExample example : PageExample.of(new PageBlock(block.line(), "", text, ""))) {
                         add(runs, script, notes, page, block, example);
@@ -132,7 +180,9 @@ final class PageReader implements AutoCloseable {
         }
         assertThat(matched).as("blocks of %s", page).containsAll(overrides.keySet());
         Path file = Files.writeString(notes.resolve("script"), script);
-        ProcessBuilder shell = new ProcessBuilder("bash", file.toString()).directory(directory.toFile()).redirectErrorStream(true)
+        ProcessBuilder shell = new ProcessBuilder("bash", file.toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
                 .redirectOutput(notes.resolve("shell").toFile());
         shell.environment().putAll(environment);
         Process process = shell.start();
@@ -146,14 +196,32 @@ final class PageReader implements AutoCloseable {
 
     /** Reports all failures at once, so that they can be fixed in one pass. */
     void assertAllExamplesPassed() {
-        assertThat(failures).as("examples that do not behave as their pages say").isEmpty();
+        assertThat(failures)
+                .as("examples that do not behave as their pages say")
+                .isEmpty();
     }
 
-    private static void add(List<ExampleRun> runs, StringBuilder script, Path notes, String page, PageBlock block, PageExample example) {
-        ExampleRun run = new ExampleRun(page + ":" + block.line(), example, notes.resolve(Integer.toString(runs.size())));
+    private static void add(
+            List<ExampleRun> runs,
+            StringBuilder script,
+            Path notes,
+            String page,
+            PageBlock block,
+            PageExample example) {
+        ExampleRun run =
+                new ExampleRun(page + ":" + block.line(), example, notes.resolve(Integer.toString(runs.size())));
         runs.add(run);
-        script.append("example() {\n").append(example.command()).append("\n}\nexample > ").append(run.output()).append(" 2> ").append(run.errors())
-                .append(" < /dev/null\necho $? > ").append(run.code()).append("\nLAST=").append(run.output()).append('\n');
+        script.append("example() {\n")
+                .append(example.command())
+                .append("\n}\nexample > ")
+                .append(run.output())
+                .append(" 2> ")
+                .append(run.errors())
+                .append(" < /dev/null\necho $? > ")
+                .append(run.code())
+                .append("\nLAST=")
+                .append(run.output())
+                .append('\n');
     }
 
     /** One example and the files that hold its result. */
@@ -176,9 +244,20 @@ final class PageReader implements AutoCloseable {
             String errors = Files.exists(errors()) ? Files.readString(errors()) : "";
             String code = Files.exists(code()) ? Files.readString(code()).strip() : "";
             // The output on the page may be an error message.
-            boolean isAsShown = example.printed() == null ? code.equals("0") : !code.isEmpty() && example.prints(code.equals("0") ? printed : errors);
-            return isAsShown ? Optional.empty() : Optional.of("%n%s: %s%n%s%n%s%n%s".formatted(location, example.command(),
-                    code.isEmpty() ? finished ? "was not reached" : "did not finish" : "exits with code " + code + " and prints", printed, errors));
+            boolean isAsShown = example.printed() == null
+                    ? code.equals("0")
+                    : !code.isEmpty() && example.prints(code.equals("0") ? printed : errors);
+            return isAsShown
+                    ? Optional.empty()
+                    : Optional.of("%n%s: %s%n%s%n%s%n%s"
+                            .formatted(
+                                    location,
+                                    example.command(),
+                                    code.isEmpty()
+                                            ? finished ? "was not reached" : "did not finish"
+                                            : "exits with code " + code + " and prints",
+                                    printed,
+                                    errors));
         }
     }
 
@@ -187,8 +266,10 @@ final class PageReader implements AutoCloseable {
     public void close() throws IOException {
         List<ProcessHandle> nodes = new ArrayList<>();
         try (var notes = Files.walk(home)) {
-            for (Path output : notes.filter(file -> file.toString().endsWith(".out")).toList()) {
-                for (MatchResult started : STARTED.matcher(Files.readString(output)).results().toList()) {
+            for (Path output :
+                    notes.filter(file -> file.toString().endsWith(".out")).toList()) {
+                for (MatchResult started :
+                        STARTED.matcher(Files.readString(output)).results().toList()) {
                     ProcessHandle.of(Long.parseLong(started.group(1))).ifPresent(nodes::add);
                 }
             }

@@ -41,7 +41,9 @@ final class Payments implements AutoCloseable {
 
     static Payments start(String url, long seed) throws SQLException {
         Payments payments = new Payments(url);
-        payments.executeDdl("CREATE TABLE payments (id int PRIMARY KEY, amount decimal(12, 2) NOT NULL, due date, note text, raw blob)");
+        payments.executeDdl(
+                "CREATE TABLE payments (id int PRIMARY KEY, amount decimal(12, 2) NOT NULL, due date, note text, raw"
+                        + " blob)");
         for (int i = 0; i < WRITERS; i++) {
             Random random = new Random(seed * 31 + i);
             payments.writers.add(Thread.ofPlatform().name("payments " + i).start(() -> payments.write(random)));
@@ -56,14 +58,16 @@ final class Payments implements AutoCloseable {
     }
 
     private void executeDdl(String sql) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
     private void write(Random random) {
         while (!stopped) {
-            try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
+            try (Connection connection = DriverManager.getConnection(url);
+                    Statement statement = connection.createStatement()) {
                 while (!stopped) {
                     statement.execute("BEGIN");
                     for (int i = random.nextInt(5); i >= 0; i--) {
@@ -87,10 +91,18 @@ final class Payments implements AutoCloseable {
         return switch (random.nextInt(7)) {
             case 0 -> "DELETE FROM payments" + some + 1;
             case 1 -> "UPDATE payments SET id = " + random.nextInt(KEYS) + some + 1;
-            case 2 -> "UPDATE payments SET " + LedgerValues.pick(random, numericColumns) + " = " + random.nextInt() + some + 3;
+            case 2 ->
+                "UPDATE payments SET " + LedgerValues.pick(random, numericColumns) + " = " + random.nextInt() + some
+                        + 3;
             case 3 -> "UPDATE payments SET due = NULL, raw = x'" + digits(random) + "'" + some + 1;
-            default -> "INSERT INTO payments (id, amount, due, note, raw) VALUES (%d, %d / 100, '2026-01-01' + INTERVAL %d DAY, 'ü€😀''%s', x'%s')"
-                    .formatted(random.nextInt(KEYS), random.nextInt(), random.nextInt(999), digits(random), digits(random));
+            default ->
+                "INSERT INTO payments (id, amount, due, note, raw) VALUES (%d, %d / 100, '2026-01-01' + INTERVAL %d DAY, 'ü€😀''%s', x'%s')"
+                        .formatted(
+                                random.nextInt(KEYS),
+                                random.nextInt(),
+                                random.nextInt(999),
+                                digits(random),
+                                digits(random));
         };
     }
 
@@ -103,7 +115,8 @@ final class Payments implements AutoCloseable {
 
     /** Returns the table's rows in a form that is the same for all databases, or none if it cannot be read. */
     static Set<String> rows(String url) {
-        try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement();
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT * FROM payments")) {
             Set<String> rows = new HashSet<>();
             while (row.next()) {

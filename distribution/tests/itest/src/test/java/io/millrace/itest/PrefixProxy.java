@@ -21,7 +21,8 @@ import java.util.concurrent.Executors;
 final class PrefixProxy implements AutoCloseable {
 
     private static final String PREFIX = "/kafka/";
-    private static final Set<String> PER_CONNECTION = Set.of("host", "connection", "content-length", "transfer-encoding", "upgrade", "expect");
+    private static final Set<String> PER_CONNECTION =
+            Set.of("host", "connection", "content-length", "transfer-encoding", "upgrade", "expect");
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
@@ -47,12 +48,23 @@ final class PrefixProxy implements AutoCloseable {
         });
     }
 
-    private static void forward(HttpExchange exchange, HttpClient client, String upstream) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(upstream + "/" + exchange.getRequestURI().toString().substring(PREFIX.length())))
-                .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
-        exchange.getRequestHeaders().forEach((name, values) -> values.stream().filter(_ -> isForwarded(name)).forEach(value -> request.header(name, value)));
+    private static void forward(HttpExchange exchange, HttpClient client, String upstream)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(
+                        upstream + "/" + exchange.getRequestURI().toString().substring(PREFIX.length())))
+                .method(
+                        exchange.getRequestMethod(),
+                        HttpRequest.BodyPublishers.ofByteArray(
+                                exchange.getRequestBody().readAllBytes()));
+        exchange.getRequestHeaders()
+                .forEach((name, values) ->
+                        values.stream().filter(_ -> isForwarded(name)).forEach(value -> request.header(name, value)));
         HttpResponse<byte[]> response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-        response.headers().map().forEach((name, values) -> values.stream().filter(_ -> isForwarded(name)).forEach(value -> exchange.getResponseHeaders().add(name, value)));
+        response.headers()
+                .map()
+                .forEach((name, values) -> values.stream()
+                        .filter(_ -> isForwarded(name))
+                        .forEach(value -> exchange.getResponseHeaders().add(name, value)));
         exchange.sendResponseHeaders(response.statusCode(), response.body().length == 0 ? -1 : response.body().length);
         exchange.getResponseBody().write(response.body());
     }

@@ -50,10 +50,15 @@ class RestProxyIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        millrace = Millrace.start(directory.resolve("data"), "--set", "http.body.max.bytes=" + BODY_LIMIT, "--set",
+        millrace = Millrace.start(
+                directory.resolve("data"),
+                "--set",
+                "http.body.max.bytes=" + BODY_LIMIT,
+                "--set",
                 "group.initial.rebalance.delay.ms=0");
         millrace.await("the proxy", TIMEOUT, () -> millrace.answers("/v3/clusters"));
-        topics = "/v3/clusters/" + millrace.get("/v3/clusters").at("/data/0/cluster_id").asText() + "/topics";
+        topics = "/v3/clusters/"
+                + millrace.get("/v3/clusters").at("/data/0/cluster_id").asText() + "/topics";
     }
 
     @AfterAll
@@ -64,21 +69,29 @@ class RestProxyIT {
     /** @param body JSON with single quotes in place of double quotes */
     private static Response send(String method, String path, String body) throws IOException, InterruptedException {
         String type = path.startsWith("/v3") ? "application/json" : "application/vnd.kafka.json.v2+json";
-        HttpResponse<String> response = HTTP.send(HttpRequest.newBuilder(URI.create(millrace.url() + path))
-                .timeout(TIMEOUT).header("Content-Type", type)
-                .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))).build(),
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(URI.create(millrace.url() + path))
+                        .timeout(TIMEOUT)
+                        .header("Content-Type", type)
+                        .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                        .build(),
                 HttpResponse.BodyHandlers.ofString());
         return new Response(response.statusCode(), response.body());
     }
 
     private static long endOffset(String topic) throws IOException, InterruptedException {
-        return millrace.get("/topics/" + topic + "/partitions/0/offsets").path("end_offset").asLong();
+        return millrace.get("/topics/" + topic + "/partitions/0/offsets")
+                .path("end_offset")
+                .asLong();
     }
 
     @Test
     void aNewHttpConsumerResumesFromTheGroupsOffset() throws Exception {
-        JsonNode sent = millrace.send("POST", topics + "/orders/records",
-                "{\"key\": {\"type\": \"STRING\", \"data\": \"k1\"}, \"value\": {\"type\": \"JSON\", \"data\": {\"id\": 9007199254740993}}}");
+        JsonNode sent = millrace.send(
+                "POST",
+                topics + "/orders/records",
+                "{\"key\": {\"type\": \"STRING\", \"data\": \"k1\"}, \"value\": {\"type\": \"JSON\", \"data\":"
+                        + " {\"id\": 9007199254740993}}}");
         assertThat(sent.path("error_code").asInt()).isEqualTo(200);
         assertThat(sent.path("offset").asInt(-1)).isZero();
 
@@ -88,48 +101,67 @@ class RestProxyIT {
         assertThat(first.getFirst().path("value").path("id").asLong()).isEqualTo(9007199254740993L);
         millrace.send("DELETE", CONSUMER + "one", null);
 
-        JsonNode offsets = millrace.send("POST", "/topics/orders", "{\"records\": [{\"value\": \"Mg==\"}, {\"value\": \"Mw==\"}]}").path("offsets");
+        JsonNode offsets = millrace.send(
+                        "POST", "/topics/orders", "{\"records\": [{\"value\": \"Mg==\"}, {\"value\": \"Mw==\"}]}")
+                .path("offsets");
         assertThat(offsets.findValuesAsText("offset")).containsExactly("1", "2");
         join("two");
-        assertThat(read(CONSUMER + "two", "", 2)).extracting(record -> record.path("value").asInt()).containsExactly(2, 3);
+        assertThat(read(CONSUMER + "two", "", 2))
+                .extracting(record -> record.path("value").asInt())
+                .containsExactly(2, 3);
     }
 
     @Test
     void aConsumerCommitsTheLastRecordThatItNamesAndSeeksByTime() throws Exception {
-        send("POST", topics + "/ledger/records", "{'timestamp': '2026-01-01T00:00:00Z', 'value': {'data': 1}}"
-                + " {'timestamp': '2026-01-02T00:00:00Z', 'value': {'data': 2}} {'value': {'data': 3}}");
+        send(
+                "POST",
+                topics + "/ledger/records",
+                "{'timestamp': '2026-01-01T00:00:00Z', 'value': {'data': 1}}"
+                        + " {'timestamp': '2026-01-02T00:00:00Z', 'value': {'data': 2}} {'value': {'data': 3}}");
         String consumer = "/consumers/ledger/instances/a";
         String partition = "{'topic': 'ledger', 'partition': 0";
         send("POST", "/consumers/ledger", "{'name': 'a', 'format': 'json', 'auto.commit.enable': 'false'}");
         send("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
 
         send("POST", consumer + "/offsets", "{'offsets': [" + partition + ", 'offset': 1, 'metadata': 'file-7'}]}");
-        JsonNode committed = send("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json();
+        JsonNode committed = send("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}")
+                .json();
         assertThat(committed.at("/offsets/0/offset").asInt()).isEqualTo(2);
         assertThat(committed.at("/offsets/0/metadata").asText()).isEqualTo("file-7");
 
-        send("POST", consumer + "/positions", "{'timestamps': [" + partition + ", 'timestamp': '2026-01-01T12:00:00Z'}]}");
-        assertThat(read(consumer, "&max_bytes=1", 1).getFirst().path("offset").asInt()).isEqualTo(1);
+        send(
+                "POST",
+                consumer + "/positions",
+                "{'timestamps': [" + partition + ", 'timestamp': '2026-01-01T12:00:00Z'}]}");
+        assertThat(read(consumer, "&max_bytes=1", 1).getFirst().path("offset").asInt())
+                .isEqualTo(1);
         // A record that was fetched but not yet returned survives a new assignment.
         send("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
         assertThat(read(consumer, "", 1).getFirst().path("offset").asInt()).isEqualTo(2);
 
         send("POST", consumer + "/positions/beginning", "{'partitions': [" + partition + "}]}");
         send("POST", consumer + "/offsets", "");
-        assertThat(send("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json()
-                .at("/offsets/0/offset").asInt(-1)).isZero();
+        assertThat(send("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}")
+                        .json()
+                        .at("/offsets/0/offset")
+                        .asInt(-1))
+                .isZero();
     }
 
     @Test
     void eachRecordOfARequestSucceedsOrFailsIndependently() throws Exception {
         send("POST", topics, "{'topic_name': 'small', 'configs': [{'name': 'max.message.bytes', 'value': 1000}]}");
-        Response v2 = send("POST", "/topics/small",
+        Response v2 = send(
+                "POST",
+                "/topics/small",
                 "{'records': [{'value': '" + "x".repeat(20_000) + "'}, {'value': 1}, {'partition': 9}, {'value': 2}]}");
         assertThat(v2.status()).isEqualTo(200);
         assertThat(v2.json().findValuesAsText("error_code")).containsExactly("50002", "null", "40402", "null");
         assertThat(v2.json().at("/offsets/0/error").asText()).contains("20002 bytes", "max.message.bytes is 1000");
 
-        Response v3 = send("POST", topics + "/small/records",
+        Response v3 = send(
+                "POST",
+                topics + "/small/records",
                 "{'value': {'data': 3}} {'headers': [{'key': 'a'}]} {'value': {'data': 4}} {'value': ");
         assertThat(v3.body().lines().map(RestProxyIT::code)).containsExactly(200, 400, 200, 400);
         assertThat(endOffset("small")).isEqualTo(4);
@@ -143,11 +175,15 @@ class RestProxyIT {
             OutputStream out = socket.getOutputStream();
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             out.write(("POST " + topics + "/stream/records HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked"
-                    + "\r\nContent-Type: application/json\r\n\r\n").getBytes(UTF_8));
+                            + "\r\nContent-Type: application/json\r\n\r\n")
+                    .getBytes(UTF_8));
             for (int size : List.of(BODY_LIMIT / 2, BODY_LIMIT / 2, BODY_LIMIT / 2, BODY_LIMIT * 3 / 2)) {
                 String record = "{\"value\": {\"data\": \"" + "x".repeat(size) + "\"}}";
                 out.write((Integer.toHexString(record.length()) + "\r\n" + record + "\r\n").getBytes(UTF_8));
-                String report = in.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow();
+                String report = in.lines()
+                        .filter(line -> line.startsWith("{"))
+                        .findFirst()
+                        .orElseThrow();
                 assertThat(code(report)).as(report).isEqualTo(size < BODY_LIMIT ? 200 : 413);
             }
         }
@@ -156,15 +192,19 @@ class RestProxyIT {
 
     @Test
     void unsupportedRequestsAreRejectedWithTheStatusThatClientsExpect() throws Exception {
-        assertThat(send("POST", topics, "{'topic_name': 'dry', 'validate_only': true}").status()).isEqualTo(200);
+        assertThat(send("POST", topics, "{'topic_name': 'dry', 'validate_only': true}")
+                        .status())
+                .isEqualTo(200);
         send("GET", topics + "/dry", "").assertError(40403, "");
         send("GET", "/topics/dry", "").assertError(40401, "");
         send("POST", topics + "?validate_only=true", "{'topic_name': 'dry'}").assertError(400, "validate_only");
         send("DELETE", topics + "/dry", "{'validate_only': true}").assertError(422, "validate_only");
         send("POST", topics, "{'topic_name': 'dry', 'replication_factor': 7}").assertError(40002, "replication factor");
-        send("POST", topics, "{'topic_name': 'dry', 'configs': [{'name': 'x', 'value': ''}]}").assertError(40002, "x");
+        send("POST", topics, "{'topic_name': 'dry', 'configs': [{'name': 'x', 'value': ''}]}")
+                .assertError(40002, "x");
         send("POST", topics + "/dry/records", "{'value': {'name': 'x'}}").assertError(400, "name");
-        send("POST", "/v3/clusters/other/topics/dry/records", "{'value': {'data': 1}}").assertError(404, "other");
+        send("POST", "/v3/clusters/other/topics/dry/records", "{'value': {'data': 1}}")
+                .assertError(404, "other");
         send("GET", topics.replace("topics", "consumer-groups/nobody"), "").assertError(404, "nobody");
         assertThat(millrace.get("/topics").toString()).doesNotContain("dry");
     }
@@ -182,7 +222,10 @@ class RestProxyIT {
     }
 
     private static void join(String name) throws IOException, InterruptedException {
-        millrace.send("POST", "/consumers/readers", "{\"name\": \"" + name + "\", \"format\": \"json\", \"auto.offset.reset\": \"earliest\"}");
+        millrace.send(
+                "POST",
+                "/consumers/readers",
+                "{\"name\": \"" + name + "\", \"format\": \"json\", \"auto.offset.reset\": \"earliest\"}");
         millrace.send("POST", CONSUMER + name + "/subscription", "{\"topics\": [\"orders\"]}");
     }
 

@@ -28,11 +28,13 @@ class RollingUpgradeIT {
 
     /** The last release without a negotiated peer protocol and a metadata version. */
     private static final String EARLIER = "45acb7fa";
+
     private static final String METADATA_VERSION = "millrace.metadata.version";
     private static final int NODES = 3;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
+
     private final List<Millrace> nodes = new ArrayList<>();
 
     @Test
@@ -40,7 +42,9 @@ class RollingUpgradeIT {
         Path earlier = EarlierRelease.of(EARLIER);
         try {
             for (int node = 0; node < NODES; node++) {
-                List<String> join = node == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap());
+                List<String> join = node == 0
+                        ? List.of()
+                        : List.of("--join", nodes.getFirst().bootstrap());
                 nodes.add(Millrace.startRelease(earlier, Millrace.freePort(), data(node), join));
             }
             String bootstrap = nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(","));
@@ -49,9 +53,12 @@ class RollingUpgradeIT {
                 // While the next node is down, the majority consists of one node of each release.
                 restart(1, earlier, workload);
                 restart(1, Millrace.home(), workload);
-                assertThat(metadataVersion(0)).as("while a node of the earlier release remains").isZero();
+                assertThat(metadataVersion(0))
+                        .as("while a node of the earlier release remains")
+                        .isZero();
                 restart(2, Millrace.home(), workload);
-                nodes.getFirst().await("the metadata version to rise", Duration.ofSeconds(120), () -> metadataVersion(0) > 0);
+                nodes.getFirst()
+                        .await("the metadata version to rise", Duration.ofSeconds(120), () -> metadataVersion(0) > 0);
                 restart(1, Millrace.home(), workload);
                 System.out.println(workload.stopAndVerify());
             }
@@ -77,7 +84,11 @@ class RollingUpgradeIT {
         for (Millrace node : nodes) {
             node.await("all replicas to be in sync", Duration.ofSeconds(180), () -> {
                 try {
-                    return node.get("/status").path("partitions").path("lacking_replicas").asInt(-1) == 0;
+                    return node.get("/status")
+                                    .path("partitions")
+                                    .path("lacking_replicas")
+                                    .asInt(-1)
+                            == 0;
                 } catch (IOException | InterruptedException e) {
                     throw new AssertionError(e);
                 }
@@ -92,8 +103,11 @@ class RollingUpgradeIT {
     private short metadataVersion(int node) {
         try (Admin admin = Admin.create(ClientSettings.of(nodes.get(node).bootstrap(), Map.of()))) {
             DescribeFeaturesOptions options = new DescribeFeaturesOptions().nodeId(node + 1);
-            FinalizedVersionRange level =
-                    admin.describeFeatures(options).featureMetadata().get().finalizedFeatures().get(METADATA_VERSION);
+            FinalizedVersionRange level = admin.describeFeatures(options)
+                    .featureMetadata()
+                    .get()
+                    .finalizedFeatures()
+                    .get(METADATA_VERSION);
             return level == null ? 0 : level.maxVersionLevel();
         } catch (ExecutionException | InterruptedException e) {
             throw new AssertionError(e);

@@ -31,7 +31,9 @@ final class RowMeter implements AutoCloseable {
 
     static final int ROWS = Integer.getInteger("millrace.database.rows", 200_000);
     static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
-    static final Set<String> LANES = Set.of(System.getProperty("millrace.database.lanes", "source,sink,snapshot,changes,delay").split(","));
+    static final Set<String> LANES =
+            Set.of(System.getProperty("millrace.database.lanes", "source,sink,snapshot,changes,delay")
+                    .split(","));
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final String name;
@@ -45,15 +47,25 @@ final class RowMeter implements AutoCloseable {
         this.name = name;
         this.output = output;
         this.processes = List.of(processes);
-        this.consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed", "allow.auto.create.topics", "false"),
-                new StringDeserializer(), new StringDeserializer());
+        this.consumer = new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        bootstrap,
+                        "isolation.level",
+                        "read_committed",
+                        "allow.auto.create.topics",
+                        "false"),
+                new StringDeserializer(),
+                new StringDeserializer());
     }
 
     /** Creates a fresh table with rows of about 100 bytes. */
     static void fill(Statement database) throws SQLException {
         database.execute("DROP TABLE IF EXISTS rows");
         database.execute("CREATE TABLE rows (id int PRIMARY KEY, name text, amount double precision, note text)");
-        database.execute("INSERT INTO rows SELECT n, 'customer ' || n % 1000, n * 0.25, repeat('x', 60) FROM generate_series(1, " + ROWS + ") n");
+        database.execute(
+                "INSERT INTO rows SELECT n, 'customer ' || n % 1000, n * 0.25, repeat('x', 60) FROM generate_series(1, "
+                        + ROWS + ") n");
         database.execute("VACUUM ANALYZE rows");
         database.execute("CHECKPOINT");
     }
@@ -62,7 +74,9 @@ final class RowMeter implements AutoCloseable {
     void measureThroughput(String description, LongSupplier rowCount) {
         await(description + " to begin", () -> rowCount.getAsLong() >= ROWS / 5);
         long initialRows = rowCount.getAsLong();
-        assertThat(initialRows).as("rows at the first poll; more rows are needed to measure throughput").isLessThan(ROWS);
+        assertThat(initialRows)
+                .as("rows at the first poll; more rows are needed to measure throughput")
+                .isLessThan(ROWS);
         long start = System.nanoTime();
         long startCpuNanos = cpuNanos();
         await(description + " to finish", () -> rowCount.getAsLong() >= ROWS);
@@ -75,7 +89,9 @@ final class RowMeter implements AutoCloseable {
     void capture(Statement database, String topic, int singleChanges, Duration maxPause) throws SQLException {
         measureThroughput("snapshot", () -> endOffset(topic));
         long before = endOffset(topic);
-        await("streaming to start", () -> number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 1);
+        await(
+                "streaming to start",
+                () -> number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 1);
         if (LANES.contains("changes")) {
             database.execute("UPDATE rows SET amount = amount + 1");
             measureThroughput("changes", () -> endOffset(topic) - before);
@@ -102,11 +118,15 @@ final class RowMeter implements AutoCloseable {
             long start = System.nanoTime();
             List<ConsumerRecord<String, String>> records = List.of();
             while (records.isEmpty()) {
-                assertThat(System.nanoTime() - start).as("nanoseconds that change %d takes", i).isLessThan(TIMEOUT.toNanos());
+                assertThat(System.nanoTime() - start)
+                        .as("nanoseconds that change %d takes", i)
+                        .isLessThan(TIMEOUT.toNanos());
                 records = consumer.poll(TIMEOUT).records(partition);
             }
             nanos[i] = System.nanoTime() - start;
-            assertThat(records).singleElement().satisfies(change -> assertThat(change.value()).contains("\"amount\":-1.0"));
+            assertThat(records)
+                    .singleElement()
+                    .satisfies(change -> assertThat(change.value()).contains("\"amount\":-1.0"));
         }
         Arrays.sort(nanos);
         report("a single change, ms (median)", nanos[changes / 2] / 1e6);
@@ -117,7 +137,9 @@ final class RowMeter implements AutoCloseable {
     long endOffset(String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
         List<PartitionInfo> partitions = consumer.partitionsFor(topic);
-        return partitions == null || partitions.isEmpty() ? 0 : consumer.endOffsets(List.of(partition)).get(partition);
+        return partitions == null || partitions.isEmpty()
+                ? 0
+                : consumer.endOffsets(List.of(partition)).get(partition);
     }
 
     static long number(Statement database, String sql) {
@@ -140,7 +162,10 @@ final class RowMeter implements AutoCloseable {
     }
 
     private long cpuNanos() {
-        return processes.stream().mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos()).sum();
+        return processes.stream()
+                .mapToLong(process ->
+                        process.info().totalCpuDuration().orElseThrow().toNanos())
+                .sum();
     }
 
     void report(String description, double value) {
@@ -151,7 +176,9 @@ final class RowMeter implements AutoCloseable {
     /** Returns the median over the rounds for each measurement. */
     Map<String, Double> medians() {
         Map<String, Double> medians = new LinkedHashMap<>();
-        measurements.forEach((description, values) -> medians.put(description, values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow()));
+        measurements.forEach((description, values) -> medians.put(
+                description,
+                values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow()));
         return medians;
     }
 

@@ -47,8 +47,24 @@ final class SchemaRegistry implements AutoCloseable {
                 schemas.add(body);
             }
             int number = schemas.indexOf(body) + 1;
-            send(exchange, 200, JSON.writeValueAsString(Map.of("id", "schema-" + number, "groupId", "default", "version", "1", "type", "AVRO",
-                    "globalId", number, "contentId", number, "state", "ENABLED")));
+            send(
+                    exchange,
+                    200,
+                    JSON.writeValueAsString(Map.of(
+                            "id",
+                            "schema-" + number,
+                            "groupId",
+                            "default",
+                            "version",
+                            "1",
+                            "type",
+                            "AVRO",
+                            "globalId",
+                            number,
+                            "contentId",
+                            number,
+                            "state",
+                            "ENABLED")));
         } else if (path.endsWith("/references")) {
             send(exchange, 200, "[]");
         } else if (id.matches() && Integer.parseInt(id.group(1)) <= schemas.size()) {

@@ -71,38 +71,53 @@ final class SecondFormat {
             theJobsContinueFromTheirState(consumer);
         }
         for (int node : NODES) {
-            cluster.await("node " + node + " to be healthy",
+            cluster.await(
+                    "node " + node + " to be healthy",
                     () -> cluster.get(node, "/status").path("state").asText().equals("OK"));
         }
     }
 
     private void topicsAreReplicated(Admin admin) throws Exception {
-        cluster.await("three replicas in sync", () -> admin.describeTopics(List.of("orders", "payments"))
-                .allTopicNames().get().values().stream().flatMap(topic -> topic.partitions().stream())
-                .allMatch(partition -> partition.isr().size() == NODES.size()));
+        cluster.await(
+                "three replicas in sync",
+                () -> admin.describeTopics(List.of("orders", "payments")).allTopicNames().get().values().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(partition -> partition.isr().size() == NODES.size()));
         ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
-        assertThat(admin.describeConfigs(List.of(orders)).all().get().get(orders).get("max.message.bytes").value())
+        assertThat(admin.describeConfigs(List.of(orders))
+                        .all()
+                        .get()
+                        .get(orders)
+                        .get("max.message.bytes")
+                        .value())
                 .isEqualTo("65536");
     }
 
-    private void recordsAndGroupOffsetsExist(Admin admin, KafkaConsumer<String, String> consumer)
-            throws Exception {
+    private void recordsAndGroupOffsetsExist(Admin admin, KafkaConsumer<String, String> consumer) throws Exception {
         for (int partition = 0; partition < 3; partition++) {
-            assertThat(awaitValues(consumer, "orders", partition, 10)).isEqualTo(
-                    IntStream.iterate(partition, i -> i < 30, i -> i + 3).mapToObj(i -> "order-" + i).toList());
+            assertThat(awaitValues(consumer, "orders", partition, 10))
+                    .isEqualTo(IntStream.iterate(partition, i -> i < 30, i -> i + 3)
+                            .mapToObj(i -> "order-" + i)
+                            .toList());
         }
-        assertThat(admin.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata().get()).isEqualTo(Map.of(
-                new TopicPartition("orders", 0), new OffsetAndMetadata(4),
-                new TopicPartition("orders", 1), new OffsetAndMetadata(7),
-                new TopicPartition("orders", 2), new OffsetAndMetadata(10)));
+        assertThat(admin.listConsumerGroupOffsets("readers")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .isEqualTo(Map.of(
+                        new TopicPartition("orders", 0), new OffsetAndMetadata(4),
+                        new TopicPartition("orders", 1), new OffsetAndMetadata(7),
+                        new TopicPartition("orders", 2), new OffsetAndMetadata(10)));
     }
 
     private void usersAndAclsExist(Admin admin) throws Exception {
         assertThat(admin.describeUserScramCredentials().users().get())
                 .containsExactlyInAnyOrder("admin", "reader", "writer");
-        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).map(SecondFormat::describe)
-                .containsExactlyInAnyOrder("ALLOW User:reader READ TOPIC LITERAL *",
-                        "DENY User:reader READ TOPIC PREFIXED pay", "ALLOW User:reader READ GROUP LITERAL readers",
+        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
+                .map(SecondFormat::describe)
+                .containsExactlyInAnyOrder(
+                        "ALLOW User:reader READ TOPIC LITERAL *",
+                        "DENY User:reader READ TOPIC PREFIXED pay",
+                        "ALLOW User:reader READ GROUP LITERAL readers",
                         "ALLOW User:writer WRITE TOPIC LITERAL visits");
         try (Admin unknownUser = Admin.create(cluster.client("stranger"))) {
             assertThatThrownBy(() -> unknownUser.listTopics().names().get())
@@ -111,9 +126,14 @@ final class SecondFormat {
     }
 
     private static String describe(AclBinding acl) {
-        return "%s %s %s %s %s %s".formatted(acl.entry().permissionType(), acl.entry().principal(),
-                acl.entry().operation(), acl.pattern().resourceType(), acl.pattern().patternType(),
-                acl.pattern().name());
+        return "%s %s %s %s %s %s"
+                .formatted(
+                        acl.entry().permissionType(),
+                        acl.entry().principal(),
+                        acl.entry().operation(),
+                        acl.pattern().resourceType(),
+                        acl.pattern().patternType(),
+                        acl.pattern().name());
     }
 
     private void aclsAreEnforced() {
@@ -137,10 +157,14 @@ final class SecondFormat {
     private void theConnectorContinuesAtItsOffset(KafkaConsumer<String, String> consumer) throws Exception {
         awaitValues(consumer, "numbers", 0, ARCHIVED_NUMBERS + 1);
         List<ConsumerRecord<String, String>> numbers = records(consumer, "numbers", 0);
-        assertThat(numbers.getFirst().timestamp()).as("the archived record, not a new one")
+        assertThat(numbers.getFirst().timestamp())
+                .as("the archived record, not a new one")
                 .isEqualTo(TIMESTAMP_OF_FIRST_NUMBER);
-        assertThat(numbers).map(ConsumerRecord::value)
-                .isEqualTo(IntStream.range(0, numbers.size()).mapToObj(i -> "1.0.0 " + i).toList());
+        assertThat(numbers)
+                .map(ConsumerRecord::value)
+                .isEqualTo(IntStream.range(0, numbers.size())
+                        .mapToObj(i -> "1.0.0 " + i)
+                        .toList());
     }
 
     private void theJobsContinueFromTheirState(KafkaConsumer<String, String> consumer) throws Exception {
@@ -148,8 +172,11 @@ final class SecondFormat {
             producer.send(new ProducerRecord<>("visits", "home", "visit")).get();
         }
         for (String job : JOBS) {
-            assertThat(awaitValues(consumer, job + "-counts", 0, 11)).as(job)
-                    .isEqualTo(IntStream.rangeClosed(1, 11).mapToObj(count -> "home=" + count).toList());
+            assertThat(awaitValues(consumer, job + "-counts", 0, 11))
+                    .as(job)
+                    .isEqualTo(IntStream.rangeClosed(1, 11)
+                            .mapToObj(count -> "home=" + count)
+                            .toList());
         }
     }
 
@@ -161,25 +188,36 @@ final class SecondFormat {
 
     private KafkaConsumer<String, String> consumer(String user) {
         Map<String, Object> settings = cluster.client(user);
-        settings.putAll(Map.of("isolation.level", "read_committed", "allow.auto.create.topics", "false",
-                "fetch.max.wait.ms", "20", "auto.offset.reset", "earliest"));
+        settings.putAll(Map.of(
+                "isolation.level",
+                "read_committed",
+                "allow.auto.create.topics",
+                "false",
+                "fetch.max.wait.ms",
+                "20",
+                "auto.offset.reset",
+                "earliest"));
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
     /** Waits for archived records too: a new leader exposes them only when its high watermark has advanced. */
     private List<String> awaitValues(KafkaConsumer<String, String> consumer, String topic, int partition, int count)
             throws Exception {
-        cluster.await(count + " records in " + topic, () -> values(consumer, topic, partition).size() >= count);
+        cluster.await(
+                count + " records in " + topic,
+                () -> values(consumer, topic, partition).size() >= count);
         return values(consumer, topic, partition);
     }
 
     private static List<String> values(KafkaConsumer<String, String> consumer, String topic, int partition) {
-        return records(consumer, topic, partition).stream().map(ConsumerRecord::value).toList();
+        return records(consumer, topic, partition).stream()
+                .map(ConsumerRecord::value)
+                .toList();
     }
 
     /** Returns all records that are committed now. */
-    private static List<ConsumerRecord<String, String>> records(KafkaConsumer<String, String> consumer, String topic,
-            int partition) {
+    private static List<ConsumerRecord<String, String>> records(
+            KafkaConsumer<String, String> consumer, String topic, int partition) {
         TopicPartition source = new TopicPartition(topic, partition);
         consumer.assign(List.of(source));
         consumer.seek(source, 0);

@@ -31,6 +31,7 @@ final class SecuredNode implements AutoCloseable {
 
     /** The user name for requests without credentials. */
     static final String ANONYMOUS = "anonymous";
+
     static final String ADMIN = "admin";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -58,9 +59,18 @@ final class SecuredNode implements AutoCloseable {
     }
 
     private void launch(Map<String, String> environment, String... options) throws Exception {
-        List<String> command = new ArrayList<>(List.of("start", "--secure", "--background",
-                "--data", file("data").toString(), "--etc", file("etc").toString(),
-                "--listen", "127.0.0.1:" + kafkaPort, "--http", "127.0.0.1:" + httpPort));
+        List<String> command = new ArrayList<>(List.of(
+                "start",
+                "--secure",
+                "--background",
+                "--data",
+                file("data").toString(),
+                "--etc",
+                file("etc").toString(),
+                "--listen",
+                "127.0.0.1:" + kafkaPort,
+                "--http",
+                "127.0.0.1:" + httpPort));
         command.addAll(List.of(options));
         Result started = Millrace.commandWith(environment, TIMEOUT, command.toArray(String[]::new));
         assertThat(started.exitCode()).as(started.output()).isZero();
@@ -79,15 +89,19 @@ final class SecuredNode implements AutoCloseable {
         if (http != null) {
             http.shutdownNow();
         }
-        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(sslContext())
-                .localAddress(InetAddress.ofLiteral(address)).build();
+        http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(sslContext())
+                .localAddress(InetAddress.ofLiteral(address))
+                .build();
     }
 
     private SSLContext sslContext() throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         try (InputStream certificate = Files.newInputStream(file("etc/tls/ca.crt"))) {
-            trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(certificate));
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(certificate));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
@@ -105,7 +119,8 @@ final class SecuredNode implements AutoCloseable {
     }
 
     String password(String user) {
-        return user.equals(ADMIN) ? administrator.getProperty("sasl.jaas.config").replaceAll(".*password=\"(.*)\";", "$1")
+        return user.equals(ADMIN)
+                ? administrator.getProperty("sasl.jaas.config").replaceAll(".*password=\"(.*)\";", "$1")
                 : "password-of-" + user;
     }
 
@@ -117,16 +132,21 @@ final class SecuredNode implements AutoCloseable {
     /** Sends a request that must succeed as the administrator, and returns the response body. */
     String succeed(String method, String target, String body) throws IOException, InterruptedException {
         HttpResponse<String> response = send(ADMIN, method, target, body);
-        assertThat(response.statusCode()).as("%s %s: %s", method, target, response.body()).isBetween(200, 204);
+        assertThat(response.statusCode())
+                .as("%s %s: %s", method, target, response.body())
+                .isBetween(200, 204);
         return response.body();
     }
 
     HttpResponse<String> send(String user, String method, String target, String body)
             throws IOException, InterruptedException {
-        String type = target.startsWith("/topics/") ? "application/vnd.kafka.json.v2+json"
+        String type = target.startsWith("/topics/")
+                ? "application/vnd.kafka.json.v2+json"
                 : target.startsWith("/consumers/") ? "application/vnd.kafka.v2+json" : "application/json";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + httpPort + target))
-                .timeout(TIMEOUT).header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofString(body));
+                .timeout(TIMEOUT)
+                .header("Content-Type", type)
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (!user.equals(ANONYMOUS)) {
             byte[] credentials = (user + ":" + password(user)).getBytes(StandardCharsets.UTF_8);
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
@@ -138,7 +158,8 @@ final class SecuredNode implements AutoCloseable {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("timed out waiting for " + description + ":\n" + Files.readString(file("data/logs/millrace.log")));
+                throw new AssertionError("timed out waiting for " + description + ":\n"
+                        + Files.readString(file("data/logs/millrace.log")));
             }
             Pause.aMoment();
         }

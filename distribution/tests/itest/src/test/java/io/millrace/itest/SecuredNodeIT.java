@@ -40,7 +40,9 @@ class SecuredNodeIT {
     void everyRouteHasARowInTheTable() throws Exception {
         List<String> rows = AccessRow.all().stream().map(AccessRow::route).toList();
         assertThat(Files.readAllLines(Path.of("../structure/src/test/resources/released-routes.txt")))
-                .as("routes; add the access level of a new route to route-access.txt").hasSizeGreaterThan(100).isSubsetOf(rows);
+                .as("routes; add the access level of a new route to route-access.txt")
+                .hasSizeGreaterThan(100)
+                .isSubsetOf(rows);
     }
 
     @Test
@@ -56,7 +58,8 @@ class SecuredNodeIT {
 
     private void checkAccessAndSecrets(String logLevel) throws Exception {
         Canaries canaries = new Canaries(directory);
-        try (SecuredNode node = SecuredNode.start(directory, Canaries.ENVIRONMENT, "--plugins", canaries.plugins().toString())) {
+        try (SecuredNode node = SecuredNode.start(
+                directory, Canaries.ENVIRONMENT, "--plugins", canaries.plugins().toString())) {
             if (!logLevel.equals("INFO")) {
                 node.succeed("PUT", "/admin/loggers/root", "{\"level\": \"" + logLevel + "\"}");
             }
@@ -65,8 +68,12 @@ class SecuredNodeIT {
             checkUsersAndTheirHosts(node);
             checkThatAnUnauthorizedProducerIsClosed(node);
             SoftAssertions softly = new SoftAssertions();
-            softly.assertThat(table.violations(responses)).as("responses that the table does not allow").isEmpty();
-            softly.assertThat(canaries.findLeaks(node, responses)).as("leaked secrets").isEmpty();
+            softly.assertThat(table.violations(responses))
+                    .as("responses that the table does not allow")
+                    .isEmpty();
+            softly.assertThat(canaries.findLeaks(node, responses))
+                    .as("leaked secrets")
+                    .isEmpty();
             softly.assertAll();
         }
     }
@@ -75,33 +82,48 @@ class SecuredNodeIT {
         List<String> targets = List.of("/topics/orders/partitions", "/console/data/topics/orders/records");
         node.addUser("roaming", ", \"read\": [\"orders\"]");
         try (Admin admin = node.admin()) {
-            admin.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
-                    new AccessControlEntry("User:roaming", "127.0.0.2/31", AclOperation.ALL, AclPermissionType.DENY)))).all().get();
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                            new AccessControlEntry(
+                                    "User:roaming", "127.0.0.2/31", AclOperation.ALL, AclPermissionType.DENY))))
+                    .all()
+                    .get();
         }
         for (String address : List.of("127.0.0.2", "127.0.0.1")) {
             node.connectFrom(address);
             for (String target : targets) {
-                assertThat(node.send("roaming", "GET", target, "").statusCode()).as("%s from %s", target, address)
+                assertThat(node.send("roaming", "GET", target, "").statusCode())
+                        .as("%s from %s", target, address)
                         .isEqualTo(address.equals("127.0.0.1") ? 200 : 403);
             }
         }
 
         node.succeed("DELETE", "/users/roaming", "");
-        for (String rejected : List.of("{\"password\": \" \", \"read\": [\"orders\"]}",
-                "{\"password\": \"x\", \"read\": \"orders\"}", "{\"password\": \"x\", \"reads\": [\"orders\"]}")) {
-            assertThat(node.send(SecuredNode.ADMIN, "PUT", "/users/roaming", rejected).statusCode()).as(rejected).isEqualTo(400);
+        for (String rejected : List.of(
+                "{\"password\": \" \", \"read\": [\"orders\"]}",
+                "{\"password\": \"x\", \"read\": \"orders\"}",
+                "{\"password\": \"x\", \"reads\": [\"orders\"]}")) {
+            assertThat(node.send(SecuredNode.ADMIN, "PUT", "/users/roaming", rejected)
+                            .statusCode())
+                    .as(rejected)
+                    .isEqualTo(400);
         }
         node.addUser("roaming", "");
-        assertThat(node.send("roaming", "GET", targets.getFirst(), "").statusCode()).as("the next user of that name").isEqualTo(403);
+        assertThat(node.send("roaming", "GET", targets.getFirst(), "").statusCode())
+                .as("the next user of that name")
+                .isEqualTo(403);
     }
 
     /** An unauthorized producer that stayed open would keep requesting a producer id, thousands of times a minute. */
     private static void checkThatAnUnauthorizedProducerIsClosed(SecuredNode node) throws Exception {
         node.succeed("PUT", "/admin/loggers/org.apache.kafka.clients.producer.KafkaProducer", "{\"level\": \"INFO\"}");
-        assertThat(node.send(AccessTable.READER, "POST", "/topics/orders", "{\"records\": [{\"value\": 1}]}").statusCode())
+        assertThat(node.send(AccessTable.READER, "POST", "/topics/orders", "{\"records\": [{\"value\": 1}]}")
+                        .statusCode())
                 .isEqualTo(403);
-        node.await("the producer to be closed", () -> Files.readString(node.file("data/logs/millrace.log"), StandardCharsets.ISO_8859_1)
-                .contains("clientId=http-producer] Closing the Kafka producer"));
+        node.await(
+                "the producer to be closed",
+                () -> Files.readString(node.file("data/logs/millrace.log"), StandardCharsets.ISO_8859_1)
+                        .contains("clientId=http-producer] Closing the Kafka producer"));
     }
 
     @ParameterizedTest
@@ -109,7 +131,8 @@ class SecuredNodeIT {
     @Tag(Suite.COMPAT)
     void everyRouteServesExactlyTheAuthorizedUsersWithALenientAuthorizer(Setting setting) throws Exception {
         try (SecuredNode node = SecuredNode.start(directory, Canaries.ENVIRONMENT, "--set", setting.option())) {
-            assertThat(new AccessTable(node, setting).violations(new ArrayList<>())).isEmpty();
+            assertThat(new AccessTable(node, setting).violations(new ArrayList<>()))
+                    .isEmpty();
         }
     }
 }

@@ -32,8 +32,7 @@ final class ShippedSoftware {
     private final Map<String, String> components = new TreeMap<>();
     private final Map<String, String> embeddedTexts = new TreeMap<>();
 
-    private ShippedSoftware() {
-    }
+    private ShippedSoftware() {}
 
     static ShippedSoftware in(Path home) throws IOException {
         ShippedSoftware software = new ShippedSoftware();
@@ -71,7 +70,8 @@ final class ShippedSoftware {
         } else if (name.endsWith(".txz")) {
             components.putIfAbsent(name, location);
             visitTar(location, new TarArchiveInputStream(new XZInputStream(content)));
-        } else if (NATIVE_LIBRARY.matcher(name).matches() || UNREAD_ARCHIVE.matcher(name).matches()) {
+        } else if (NATIVE_LIBRARY.matcher(name).matches()
+                || UNREAD_ARCHIVE.matcher(name).matches()) {
             components.putIfAbsent(name, location);
         }
     }
@@ -98,8 +98,8 @@ final class ShippedSoftware {
     }
 
     private static boolean isThirdPartyCode(String path) {
-        boolean foreignClass = path.endsWith(".class") && !path.startsWith("io/millrace/")
-                && !path.equals("module-info.class");
+        boolean foreignClass =
+                path.endsWith(".class") && !path.startsWith("io/millrace/") && !path.equals("module-info.class");
         return foreignClass || path.startsWith("page/lib/");
     }
 

@@ -39,14 +39,19 @@ final class SpreadEvents implements AutoCloseable {
     static List<NewTopic> topics(String... programs) {
         List<NewTopic> topics = new ArrayList<>(List.of(new NewTopic(Measured.EVENTS, PARTITIONS, (short) -1)));
         for (String program : programs) {
-            topics.add(new NewTopic(Measured.RESULTS + program, PARTITIONS, (short) -1).configs(Map.of("message.timestamp.type", "LogAppendTime")));
+            topics.add(new NewTopic(Measured.RESULTS + program, PARTITIONS, (short) -1)
+                    .configs(Map.of("message.timestamp.type", "LogAppendTime")));
         }
         return topics;
     }
 
     private void send() {
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(ClientSettings.of(bootstrap, Map.of("metadata.max.age.ms", "500", "linger.ms", "0",
-                "delivery.timeout.ms", "120000")), new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                ClientSettings.of(
+                        bootstrap,
+                        Map.of("metadata.max.age.ms", "500", "linger.ms", "0", "delivery.timeout.ms", "120000")),
+                new StringSerializer(),
+                new StringSerializer())) {
             for (int number = 0; !closed; number++) {
                 String key = "k" + number % KEYS;
                 producer.send(new ProducerRecord<>(Measured.EVENTS, key, "event " + number));
@@ -72,9 +77,15 @@ final class SpreadEvents implements AutoCloseable {
         Map<String, Long> last = new TreeMap<>();
         for (ConsumerRecord<String, String> result : results(program)) {
             Long before = last.put(result.key(), Long.valueOf(result.value()));
-            assertThat(Long.parseLong(result.value())).as("%s of %s after %s", program, result.key(), before).isGreaterThan(before == null ? 0 : before);
+            assertThat(Long.parseLong(result.value()))
+                    .as("%s of %s after %s", program, result.key(), before)
+                    .isGreaterThan(before == null ? 0 : before);
         }
-        return last.entrySet().stream().collect(Collectors.groupingBy(count -> count.getKey().split("@")[0], TreeMap::new, Collectors.summingLong(Map.Entry::getValue)));
+        return last.entrySet().stream()
+                .collect(Collectors.groupingBy(
+                        count -> count.getKey().split("@")[0],
+                        TreeMap::new,
+                        Collectors.summingLong(Map.Entry::getValue)));
     }
 
     /** Returns the longest gap between two results for each partition, in milliseconds. */
@@ -89,10 +100,22 @@ final class SpreadEvents implements AutoCloseable {
     }
 
     private List<ConsumerRecord<String, String>> results(String program) {
-        List<TopicPartition> partitions = IntStream.range(0, PARTITIONS).mapToObj(partition -> new TopicPartition(Measured.RESULTS + program, partition)).toList();
+        List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> new TopicPartition(Measured.RESULTS + program, partition))
+                .toList();
         List<ConsumerRecord<String, String>> results = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(ClientSettings.of(bootstrap, Map.of("isolation.level", "read_committed", "enable.auto.commit",
-                "false", "fetch.max.wait.ms", "20")), new StringDeserializer(), new StringDeserializer())) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                ClientSettings.of(
+                        bootstrap,
+                        Map.of(
+                                "isolation.level",
+                                "read_committed",
+                                "enable.auto.commit",
+                                "false",
+                                "fetch.max.wait.ms",
+                                "20")),
+                new StringDeserializer(),
+                new StringDeserializer())) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);

@@ -16,11 +16,29 @@ final class StreamsApplication {
     private StreamsApplication() {}
 
     static Process fork(Path home, Path directory, String id, String bootstrap, String program) throws Exception {
-        Path classes = Path.of(StreamsApplication.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        String libraries = classes + ":" + home.resolve("system/45-kafka-streams") + "/*:" + System.getProperty("kafka.peer.libs") + "/*";
-        return new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx2g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                "--enable-native-access=ALL-UNNAMED", "-cp", libraries, StreamsApplication.class.getName(), id, bootstrap, directory.toString(), program))
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(id + ".out").toFile())).start();
+        Path classes = Path.of(StreamsApplication.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        String libraries = classes + ":" + home.resolve("system/45-kafka-streams") + "/*:"
+                + System.getProperty("kafka.peer.libs") + "/*";
+        return new ProcessBuilder(List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx2g",
+                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        libraries,
+                        StreamsApplication.class.getName(),
+                        id,
+                        bootstrap,
+                        directory.toString(),
+                        program))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve(id + ".out").toFile()))
+                .start();
     }
 
     public static void main(String[] arguments) throws InterruptedException {

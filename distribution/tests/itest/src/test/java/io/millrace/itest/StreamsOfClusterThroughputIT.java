@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class StreamsOfClusterThroughputIT {
 
     private static final int NODES = 3;
-    private static final ClientQuotaEntity UNUSED_CLIENT = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "somebody"));
+    private static final ClientQuotaEntity UNUSED_CLIENT =
+            new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "somebody"));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path directory;
@@ -38,21 +39,38 @@ class StreamsOfClusterThroughputIT {
         Map<String, Double> minimum = new TreeMap<>();
         try {
             for (int node = 0; node < NODES; node++) {
-                Millrace started = Millrace.fork(directory.resolve("node-" + node), node == 0 ? new String[] {"start"} : new String[] {"start", "--join", nodes.getFirst().bootstrap()});
+                Millrace started = Millrace.fork(
+                        directory.resolve("node-" + node),
+                        node == 0
+                                ? new String[] {"start"}
+                                : new String[] {
+                                    "start", "--join", nodes.getFirst().bootstrap()
+                                });
                 nodes.add(started);
                 started.await("node " + node + " to be ready", Duration.ofMinutes(2), () -> started.answers("/status"));
             }
             Millrace first = nodes.getFirst();
             StreamsThroughputIT.fill(first.bootstrap(), NODES);
-            first.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar")));
+            first.sendFile(
+                    "POST",
+                    "/plugins?filename=measured-1.0.0.jar",
+                    PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar")));
             for (int round = 0; round < StreamsThroughputIT.ROUNDS; round++) {
                 for (String program : StreamsThroughputIT.PROGRAMS) {
                     for (boolean useKafkaProducer : new boolean[] {true, false}) {
                         setQuota(first, useKafkaProducer ? 1e12 : null);
                         String name = program + "-" + round + (useKafkaProducer ? "-producer" : "-process");
                         StreamsThroughputIT.Cost cost = cost(nodes, name, program);
-                        minimum.merge(program + (useKafkaProducer ? " with Kafka's producer" : " in the process"), cost.microseconds(), Math::min);
-                        System.out.printf(Locale.ROOT, "%s: %.2f us, %.0f records/s%n", name, cost.microseconds(), cost.perSecond());
+                        minimum.merge(
+                                program + (useKafkaProducer ? " with Kafka's producer" : " in the process"),
+                                cost.microseconds(),
+                                Math::min);
+                        System.out.printf(
+                                Locale.ROOT,
+                                "%s: %.2f us, %.0f records/s%n",
+                                name,
+                                cost.microseconds(),
+                                cost.perSecond());
                     }
                 }
             }
@@ -60,14 +78,26 @@ class StreamsOfClusterThroughputIT {
             nodes.forEach(Millrace::close);
         }
         System.out.println("minimum of " + StreamsThroughputIT.ROUNDS + " rounds, in us: " + minimum);
-        StreamsThroughputIT.PROGRAMS.forEach(program -> assertThat(minimum.get(program + " in the process")).as(program).isLessThan(minimum.get(program + " with Kafka's producer")));
+        StreamsThroughputIT.PROGRAMS.forEach(program -> assertThat(minimum.get(program + " in the process"))
+                .as(program)
+                .isLessThan(minimum.get(program + " with Kafka's producer")));
     }
 
     private static StreamsThroughputIT.Cost cost(List<Millrace> nodes, String name, String program) throws Exception {
-        nodes.getFirst().send("POST", "/jobs", "{\"name\": \"%s\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}".formatted(name, Measured.PROGRAM, program));
+        nodes.getFirst()
+                .send(
+                        "POST",
+                        "/jobs",
+                        "{\"name\": \"%s\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}"
+                                .formatted(name, Measured.PROGRAM, program));
         try {
-            return StreamsThroughputIT.measure(name, program, nodes.getFirst().bootstrap(),
-                    nodes.stream().map(node -> ProcessHandle.of(node.pid()).orElseThrow()).toArray(ProcessHandle[]::new));
+            return StreamsThroughputIT.measure(
+                    name,
+                    program,
+                    nodes.getFirst().bootstrap(),
+                    nodes.stream()
+                            .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
+                            .toArray(ProcessHandle[]::new));
         } finally {
             nodes.getFirst().send("DELETE", "/jobs/" + name, null);
         }
@@ -76,7 +106,10 @@ class StreamsOfClusterThroughputIT {
     /** @param bytes the quota in bytes per second for an unused client id; null removes it */
     private static void setQuota(Millrace node, Double bytes) throws Exception {
         try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap()))) {
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(UNUSED_CLIENT, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes))))).all().get();
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            UNUSED_CLIENT, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes)))))
+                    .all()
+                    .get();
         }
     }
 }

@@ -40,7 +40,9 @@ class StreamsThroughputIT {
     static final int RECORDS = Integer.getInteger("millrace.streams.records", 500_000);
     static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
     private static final String ENGINE = System.getProperty("millrace.streams.engine", "millrace");
-    static final List<String> PROGRAMS = List.of(System.getProperty("millrace.streams.programs", "map,count,tumbling,sessions,join,tables").split(","));
+    static final List<String> PROGRAMS =
+            List.of(System.getProperty("millrace.streams.programs", "map,count,tumbling,sessions,join,tables")
+                    .split(","));
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int KEYS = 100_000;
     private static final int PER_MILLISECOND = 10;
@@ -61,7 +63,12 @@ class StreamsThroughputIT {
     }
 
     private static double median(List<Pair> rounds, ToDoubleFunction<Pair> measurement) {
-        return rounds.stream().mapToDouble(measurement).sorted().skip(rounds.size() / 2).findFirst().orElseThrow();
+        return rounds.stream()
+                .mapToDouble(measurement)
+                .sorted()
+                .skip(rounds.size() / 2)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -69,7 +76,8 @@ class StreamsThroughputIT {
         long start = System.nanoTime();
         Map<String, List<Pair>> costs = new LinkedHashMap<>();
         KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka"));
-        try (kafka; Millrace millrace = Millrace.start(directory.resolve("data"))) {
+        try (kafka;
+                Millrace millrace = Millrace.start(directory.resolve("data"))) {
             kafka.startAsUsual();
             for (String bootstrap : List.of(millrace.bootstrap(), kafka.bootstrap())) {
                 fill(bootstrap, 1);
@@ -83,22 +91,48 @@ class StreamsThroughputIT {
                     Cost peer = peer(kafka, name, program);
                     Pair pair = new Pair(own, peer);
                     costs.computeIfAbsent(program, _ -> new ArrayList<>()).add(pair);
-                    System.out.printf(Locale.ROOT, "%s: %.2f us, %.0f records/s; Kafka Streams %.2f us, %.0f records/s; ratio %.2f%n", name, own.microseconds(),
-                            own.perSecond(), peer.microseconds(), peer.perSecond(), pair.ratio());
+                    System.out.printf(
+                            Locale.ROOT,
+                            "%s: %.2f us, %.0f records/s; Kafka Streams %.2f us, %.0f records/s; ratio %.2f%n",
+                            name,
+                            own.microseconds(),
+                            own.perSecond(),
+                            peer.microseconds(),
+                            peer.perSecond(),
+                            pair.ratio());
                 }
             }
         }
-        System.out.printf(Locale.ROOT, "medians of %d rounds with %d records, which took %d min:%n", ROUNDS, RECORDS, Duration.ofNanos(System.nanoTime() - start).toMinutes());
-        costs.forEach((program, rounds) -> System.out.printf(Locale.ROOT, "%s: %.1f us; Kafka Streams %.1f us; ratio %.2f%n", program,
-                median(rounds, pair -> pair.own().microseconds()), median(rounds, pair -> pair.peer().microseconds()), median(rounds, Pair::ratio)));
-        costs.forEach((program, rounds) -> assertThat(median(rounds, Pair::ratio)).as("CPU time of %s relative to Kafka Streams", program).isLessThan(1));
+        System.out.printf(
+                Locale.ROOT,
+                "medians of %d rounds with %d records, which took %d min:%n",
+                ROUNDS,
+                RECORDS,
+                Duration.ofNanos(System.nanoTime() - start).toMinutes());
+        costs.forEach((program, rounds) -> System.out.printf(
+                Locale.ROOT,
+                "%s: %.1f us; Kafka Streams %.1f us; ratio %.2f%n",
+                program,
+                median(rounds, pair -> pair.own().microseconds()),
+                median(rounds, pair -> pair.peer().microseconds()),
+                median(rounds, Pair::ratio)));
+        costs.forEach((program, rounds) -> assertThat(median(rounds, Pair::ratio))
+                .as("CPU time of %s relative to Kafka Streams", program)
+                .isLessThan(1));
     }
 
     private static Cost own(Millrace millrace, String name, String program) throws Exception {
-        millrace.send("POST", "/jobs", "{\"name\": \"%s\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\", \"engine\": \"%s\"}}".formatted(name, Measured.PROGRAM,
-                program, ENGINE));
+        millrace.send(
+                "POST",
+                "/jobs",
+                "{\"name\": \"%s\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\", \"engine\": \"%s\"}}"
+                        .formatted(name, Measured.PROGRAM, program, ENGINE));
         try {
-            return measure(name, program, millrace.bootstrap(), ProcessHandle.of(millrace.pid()).orElseThrow());
+            return measure(
+                    name,
+                    program,
+                    millrace.bootstrap(),
+                    ProcessHandle.of(millrace.pid()).orElseThrow());
         } finally {
             millrace.send("DELETE", "/jobs/" + name, null);
         }
@@ -120,25 +154,37 @@ class StreamsThroughputIT {
             long startCpuNanos = cpuNanos(processes);
             long startNanos = System.nanoTime();
             long done = await(admin, group, all) - start;
-            return new Cost((cpuNanos(processes) - startCpuNanos) / 1e3 / done, done * 1e9 / (System.nanoTime() - startNanos));
+            return new Cost(
+                    (cpuNanos(processes) - startCpuNanos) / 1e3 / done, done * 1e9 / (System.nanoTime() - startNanos));
         }
     }
 
     private static long cpuNanos(ProcessHandle... processes) {
-        return Arrays.stream(processes).mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos()).sum();
+        return Arrays.stream(processes)
+                .mapToLong(process ->
+                        process.info().totalCpuDuration().orElseThrow().toNanos())
+                .sum();
     }
 
     /** Waits until at least the given number of input records is committed, and returns the actual number. */
-    private static long await(Admin admin, String group, long expected) throws ExecutionException, InterruptedException {
+    private static long await(Admin admin, String group, long expected)
+            throws ExecutionException, InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            Map<TopicPartition, OffsetAndMetadata> offsets = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
-            long committed = Stream.of(Measured.EVENTS, Measured.OTHERS).map(topic -> offsets.get(new TopicPartition(topic, 0))).filter(offset -> offset != null)
-                    .mapToLong(OffsetAndMetadata::offset).sum();
+            Map<TopicPartition, OffsetAndMetadata> offsets = admin.listConsumerGroupOffsets(group)
+                    .partitionsToOffsetAndMetadata()
+                    .get();
+            long committed = Stream.of(Measured.EVENTS, Measured.OTHERS)
+                    .map(topic -> offsets.get(new TopicPartition(topic, 0)))
+                    .filter(offset -> offset != null)
+                    .mapToLong(OffsetAndMetadata::offset)
+                    .sum();
             if (committed >= expected) {
                 return committed;
             }
-            assertThat(System.nanoTime()).as("%s has %d of %d records", group, committed, expected).isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("%s has %d of %d records", group, committed, expected)
+                    .isLessThan(deadline);
             Pause.aMoment();
         }
     }
@@ -147,21 +193,35 @@ class StreamsThroughputIT {
     static void fill(String bootstrap, int replicas) throws Exception {
         try (Admin admin = Admin.create(ClientSettings.of(bootstrap))) {
             Stream<String> results = PROGRAMS.stream().map(program -> Measured.RESULTS + program);
-            admin.createTopics(Stream.concat(Stream.of(Measured.EVENTS, Measured.OTHERS), results).map(topic -> new NewTopic(topic, 1, (short) replicas)
-                    .configs(Map.of("retention.ms", "-1"))).toList()).all().get();
+            admin.createTopics(Stream.concat(Stream.of(Measured.EVENTS, Measured.OTHERS), results)
+                            .map(topic ->
+                                    new NewTopic(topic, 1, (short) replicas).configs(Map.of("retention.ms", "-1")))
+                            .toList())
+                    .all()
+                    .get();
         }
         AtomicReference<Exception> failure = new AtomicReference<>();
         // One request in flight: Kafka accepts a new producer's second batch even if the first one found the partition
         // not ready.
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(ClientSettings.of(bootstrap, Map.of("batch.size", "65536", "linger.ms", "5",
-                "max.in.flight.requests.per.connection", "1")), new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                ClientSettings.of(
+                        bootstrap,
+                        Map.of("batch.size", "65536", "linger.ms", "5", "max.in.flight.requests.per.connection", "1")),
+                new StringSerializer(),
+                new StringSerializer())) {
             long begin = System.currentTimeMillis() - RECORDS / PER_MILLISECOND;
             String padding = "x".repeat(VALUE_SIZE);
             for (String topic : List.of(Measured.EVENTS, Measured.OTHERS)) {
                 Random random = new Random(topic.hashCode());
                 for (int record = 0; record < RECORDS; record++) {
                     String value = (record + padding).substring(0, VALUE_SIZE);
-                    producer.send(new ProducerRecord<>(topic, 0, begin + record / PER_MILLISECOND, "%010d".formatted(random.nextInt(KEYS)), value),
+                    producer.send(
+                            new ProducerRecord<>(
+                                    topic,
+                                    0,
+                                    begin + record / PER_MILLISECOND,
+                                    "%010d".formatted(random.nextInt(KEYS)),
+                                    value),
                             (_, error) -> failure.compareAndSet(null, error));
                 }
             }

@@ -64,9 +64,12 @@ class TableSourceIT {
         int port = Millrace.freePort();
         Path data = directory.resolve("data");
         Millrace millrace = null;
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection database = connect(postgres)) {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
+                Connection database = connect(postgres)) {
             execute(database, "CREATE TABLE orders (id bigserial PRIMARY KEY, what text NOT NULL)");
-            execute(database, "INSERT INTO orders (what) SELECT 'there before ' || n FROM generate_series(1, " + ROWS + ") n");
+            execute(
+                    database,
+                    "INSERT INTO orders (what) SELECT 'there before ' || n FROM generate_series(1, " + ROWS + ") n");
             List<Thread> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Random random = new Random(seed + i);
@@ -82,7 +85,11 @@ class TableSourceIT {
                     millrace = Millrace.startOn(port, data);
                 }
                 readUntil(consumer, ROWS);
-                System.out.printf("%d rows in %d s with %d kills%n", read.cardinality(), Duration.ofNanos(System.nanoTime() - start).toSeconds(), KILLS);
+                System.out.printf(
+                        "%d rows in %d s with %d kills%n",
+                        read.cardinality(),
+                        Duration.ofNanos(System.nanoTime() - start).toSeconds(),
+                        KILLS);
                 stopped = true;
                 for (Thread writer : writers) {
                     writer.join();
@@ -110,7 +117,8 @@ class TableSourceIT {
             while (!stopped) {
                 for (int row = random.nextInt(5); row >= 0; row--) {
                     execute(connection, "INSERT INTO orders (what) VALUES ('new')");
-                    LockSupport.parkNanos(random.nextLong(Duration.ofMillis(random.nextInt(ROLLED_BACK) == 0 ? 200 : 20).toNanos()));
+                    LockSupport.parkNanos(random.nextLong(Duration.ofMillis(random.nextInt(ROLLED_BACK) == 0 ? 200 : 20)
+                            .toNanos()));
                 }
                 if (random.nextInt(ROLLED_BACK) == 0) {
                     connection.rollback();
@@ -125,18 +133,31 @@ class TableSourceIT {
 
     private static void create(Millrace millrace, EmbeddedPostgres postgres) throws Exception {
         try (Admin admin = Admin.create(ClientSettings.of(millrace.bootstrap()))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC.topic(), 1, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic(TOPIC.topic(), 1, (short) 1)))
+                    .all()
+                    .get();
         }
         millrace.awaitPlugin("jdbc");
         millrace.send("POST", "/connectors", """
-                {"name": "orders", "config": {"connector.class": "io.millrace.jdbc.JdbcSourceConnector", "connection.url": "%s", "connection.user": "postgres",
-                 "mode": "incrementing", "table.whitelist": "orders", "topic.prefix": "db-", "poll.interval.ms": "50", "exactly.once.support": "required",
-                 "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "false"}}""".formatted(postgres.url()));
+            {"name": "orders", "config": {"connector.class": "io.millrace.jdbc.JdbcSourceConnector", "connection.url": "%s", "connection.user": "postgres",
+             "mode": "incrementing", "table.whitelist": "orders", "topic.prefix": "db-", "poll.interval.ms": "50", "exactly.once.support": "required",
+             "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "false"}}\
+            """.formatted(postgres.url()));
     }
 
     private static KafkaConsumer<String, String> reader(String bootstrap) {
-        KafkaConsumer<String, String> consumer = new KafkaConsumer<>(ClientSettings.of(bootstrap, Map.of("isolation.level", "read_committed",
-                "auto.offset.reset", "none", "request.timeout.ms", "5000")), new StringDeserializer(), new StringDeserializer());
+        KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                ClientSettings.of(
+                        bootstrap,
+                        Map.of(
+                                "isolation.level",
+                                "read_committed",
+                                "auto.offset.reset",
+                                "none",
+                                "request.timeout.ms",
+                                "5000")),
+                new StringDeserializer(),
+                new StringDeserializer());
         consumer.assign(List.of(TOPIC));
         consumer.seek(TOPIC, 0);
         return consumer;
@@ -153,13 +174,16 @@ class TableSourceIT {
                 read.set(id);
                 last = System.nanoTime();
             }
-            assertThat(System.nanoTime() - last).as("ns without a row, after %d of %d", read.cardinality(), rows).isLessThan(TIMEOUT.toNanos());
+            assertThat(System.nanoTime() - last)
+                    .as("ns without a row, after %d of %d", read.cardinality(), rows)
+                    .isLessThan(TIMEOUT.toNanos());
         }
     }
 
     private static BitSet committed(Connection database) throws SQLException {
         BitSet rows = new BitSet();
-        try (Statement statement = database.createStatement(); ResultSet result = statement.executeQuery("SELECT id FROM orders")) {
+        try (Statement statement = database.createStatement();
+                ResultSet result = statement.executeQuery("SELECT id FROM orders")) {
             while (result.next()) {
                 rows.set(result.getInt(1));
             }
@@ -178,7 +202,8 @@ class TableSourceIT {
     }
 
     private static int number(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement(); ResultSet result = statement.executeQuery(sql)) {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(sql)) {
             result.next();
             return result.getInt(1);
         }

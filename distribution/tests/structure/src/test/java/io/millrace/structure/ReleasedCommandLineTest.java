@@ -34,9 +34,11 @@ class ReleasedCommandLineTest {
         matches(SCRIPT_COMMAND, script).forEach(command -> lines.add("millrace " + command));
         matches(SCRIPT_VARIABLE, script).forEach(this::addVariable);
         for (String module : List.of("io.millrace.cli", "io.millrace.launcher", "io.millrace.testkit")) {
-            Bundle.of(module).classes().stream().filter(ReleasedCommandLineTest::readsTheEnvironment)
+            Bundle.of(module).classes().stream()
+                    .filter(ReleasedCommandLineTest::readsTheEnvironment)
                     .flatMap(type -> StringConstants.of(type).stream())
-                    .filter(constant -> constant.matches("[A-Z][A-Z_]+")).forEach(this::addVariable);
+                    .filter(constant -> constant.matches("[A-Z][A-Z_]+"))
+                    .forEach(this::addVariable);
         }
         ReleasedList.of("command-line").assertMatches(lines);
     }

@@ -21,12 +21,17 @@ class ReleasedConnectorsIT {
                 String name = plugin.path("class").asText();
                 lines.add(name);
                 node.json("GET", "/connector-plugins/" + name + "/config", "")
-                        .forEach(setting -> lines.add(name + " " + setting.path("name").asText()));
+                        .forEach(setting ->
+                                lines.add(name + " " + setting.path("name").asText()));
                 if (Set.of("source", "sink").contains(plugin.path("type").asText())) {
                     // Only a validation also reports the settings that the runtime adds, such as tasks.max.
-                    node.json("PUT", "/connector-plugins/" + name + "/config/validate",
-                            "{\"connector.class\": \"" + name + "\", \"topics\": \"any\"}").path("configs")
-                            .forEach(setting -> lines.add(name + " " + setting.at("/definition/name").asText()));
+                    node.json(
+                                    "PUT",
+                                    "/connector-plugins/" + name + "/config/validate",
+                                    "{\"connector.class\": \"" + name + "\", \"topics\": \"any\"}")
+                            .path("configs")
+                            .forEach(setting -> lines.add(
+                                    name + " " + setting.at("/definition/name").asText()));
                 }
             }
         }
@@ -35,9 +40,16 @@ class ReleasedConnectorsIT {
 
     private static void awaitShippedPlugins(RunningNode node) throws Exception {
         try (Stream<Path> files = Files.list(RunningNode.DISTRIBUTION.resolve("plugins"))) {
-            long shipped = files.filter(file -> file.toString().endsWith(".jar")).count();
-            node.await("the shipped plugins", () -> node.json("GET", "/plugins", "").valueStream()
-                    .filter(plugin -> plugin.path("state").asText().equals("ACTIVE")).count() == shipped);
+            long shipped =
+                    files.filter(file -> file.toString().endsWith(".jar")).count();
+            node.await(
+                    "the shipped plugins",
+                    () -> node.json("GET", "/plugins", "")
+                                    .valueStream()
+                                    .filter(plugin ->
+                                            plugin.path("state").asText().equals("ACTIVE"))
+                                    .count()
+                            == shipped);
         }
     }
 }

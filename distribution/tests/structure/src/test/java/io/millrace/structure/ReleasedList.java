@@ -35,14 +35,21 @@ record ReleasedList(Path file, boolean appending) {
     /** Fails if a listed line is not among the current ones, or a current line is not listed. */
     void assertMatches(Collection<String> current) throws IOException {
         SortedSet<String> listed = lines();
-        assertThat(difference(listed, current)).as("released, according to %s, but removed or changed; restore them, "
-                + "because users depend on them", file.getFileName()).isEmpty();
+        assertThat(difference(listed, current))
+                .as(
+                        "released, according to %s, but removed or changed; restore them, "
+                                + "because users depend on them",
+                        file.getFileName())
+                .isEmpty();
         if (appending && listed.addAll(current)) {
             Files.writeString(file, String.join("\n", listed) + "\n");
         }
-        assertThat(difference(current, listed)).as("not listed in %s; if they are to be supported from now on, add "
-                + "them with ./mvnw verify -pl distribution/tests/structure -am -Dtest='Released*Test' "
-                + "-Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Released*IT' -D%s", file.getFileName(), APPEND)
+        assertThat(difference(current, listed))
+                .as(
+                        "not listed in %s; if they are to be supported from now on, add "
+                                + "them with ./mvnw verify -pl distribution/tests/structure -am -Dtest='Released*Test' "
+                                + "-Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Released*IT' -D%s",
+                        file.getFileName(), APPEND)
                 .isEmpty();
     }
 

@@ -46,15 +46,22 @@ class ReleasedPackagesIT {
         try (JarFile jar = new JarFile(bundle.toFile())) {
             String header = jar.getManifest().getMainAttributes().getValue("Export-Package");
             // Quoted values contain commas; a part with an equals sign is an attribute or a directive.
-            return header == null ? List.of() : Stream.of(header.replaceAll("\"[^\"]*\"", "").split("[,;]"))
-                    .filter(part -> !part.contains("=")).map(String::strip).toList();
+            return header == null
+                    ? List.of()
+                    : Stream.of(header.replaceAll("\"[^\"]*\"", "").split("[,;]"))
+                            .filter(part -> !part.contains("="))
+                            .map(String::strip)
+                            .toList();
         }
     }
 
     private static List<String> containedPackages(Path library) throws IOException {
         try (JarFile jar = new JarFile(library.toFile())) {
-            return jar.stream().map(entry -> entry.getName()).filter(name -> name.endsWith(".class"))
-                    .map(name -> name.substring(0, name.lastIndexOf('/')).replace('/', '.')).toList();
+            return jar.stream()
+                    .map(entry -> entry.getName())
+                    .filter(name -> name.endsWith(".class"))
+                    .map(name -> name.substring(0, name.lastIndexOf('/')).replace('/', '.'))
+                    .toList();
         }
     }
 }

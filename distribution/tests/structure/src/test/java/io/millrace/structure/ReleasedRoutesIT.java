@@ -24,14 +24,15 @@ class ReleasedRoutesIT {
     /** Stands for each star: valid as a name, as a number and as a SHA-256. */
     private static final String PLACEHOLDER = "0".repeat(64);
     /** Distinguishes a 404 for an unknown route from one for an unknown connector, topic, job and so on. */
-    private static final Pattern NO_ROUTE = Pattern.compile(
-            "nothing is served at|HTTP 404 Not Found|(is|are) known here|nothing is known under");
+    private static final Pattern NO_ROUTE =
+            Pattern.compile("nothing is served at|HTTP 404 Not Found|(is|are) known here|nothing is known under");
 
     @Test
     void servedRoutesAreTheReleasedOnes(@TempDir Path directory) throws Exception {
         ReleasedList list = ReleasedList.of("routes");
         Set<String> paths = new TreeSet<>(paths(List.copyOf(list.lines())));
-        Bundle.ALL.stream().filter(type -> !type.getPackageName().equals(getClass().getPackageName()))
+        Bundle.ALL.stream()
+                .filter(type -> !type.getPackageName().equals(getClass().getPackageName()))
                 .forEach(type -> paths.addAll(candidatePaths(type)));
         Set<String> served = new TreeSet<>();
         try (RunningNode node = RunningNode.start(directory)) {
@@ -53,7 +54,8 @@ class ReleasedRoutesIT {
         List<String> parts = constants.stream().filter(candidates::contains).toList();
         for (String prefix : parts) {
             if (prefix.endsWith("*")) {
-                parts.stream().filter(suffix -> !suffix.equals("/") && !suffix.endsWith("*"))
+                parts.stream()
+                        .filter(suffix -> !suffix.equals("/") && !suffix.endsWith("*"))
                         .forEach(suffix -> candidates.add(prefix + suffix));
             }
         }
@@ -61,7 +63,11 @@ class ReleasedRoutesIT {
     }
 
     private static List<String> paths(List<String> texts) {
-        return texts.stream().map(PATH::matcher).filter(Matcher::matches).map(match -> match.group(1)).toList();
+        return texts.stream()
+                .map(PATH::matcher)
+                .filter(Matcher::matches)
+                .map(match -> match.group(1))
+                .toList();
     }
 
     private static boolean isServed(RunningNode node, String method, String path)

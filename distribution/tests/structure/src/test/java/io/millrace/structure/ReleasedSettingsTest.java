@@ -39,7 +39,8 @@ class ReleasedSettingsTest {
 
     private static Set<String> nodeKeys() throws IOException {
         Properties keys = new Properties();
-        for (URL declarations : Collections.list(ReleasedSettingsTest.class.getClassLoader().getResources(NODE_KEYS))) {
+        for (URL declarations :
+                Collections.list(ReleasedSettingsTest.class.getClassLoader().getResources(NODE_KEYS))) {
             try (InputStream in = declarations.openStream()) {
                 keys.load(in);
             }

@@ -22,17 +22,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RoutesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
-    private static final Pattern CONNECT_ROUTE = Pattern.compile("routes\\.(?:on|taking)\\(\"([A-Z]+)\", (CONNECTOR)?(?: \\+ )?(?:\"([^\"]*)\")?");
+    private static final Pattern CONNECT_ROUTE =
+            Pattern.compile("routes\\.(?:on|taking)\\(\"([A-Z]+)\", (CONNECTOR)?(?: \\+ )?(?:\"([^\"]*)\")?");
     private static final Pattern SEGMENT = Pattern.compile("(?:case|equals\\()\\s*\"([a-z-]+)\"");
 
     @Test
     void everyConnectRouteHasAPermission() throws IOException {
-        Set<String> known = RoutePermissions.all().stream().map(route -> route.method() + " " + route.path()).collect(Collectors.toSet());
+        Set<String> known = RoutePermissions.all().stream()
+                .map(route -> route.method() + " " + route.path())
+                .collect(Collectors.toSet());
         Set<String> served = new TreeSet<>();
-        try (Stream<Path> files = Files.list(PROJECT.resolve("connect-bundles/runtime/src/main/java/io/millrace/connect/rest"))) {
+        try (Stream<Path> files =
+                Files.list(PROJECT.resolve("connect-bundles/runtime/src/main/java/io/millrace/connect/rest"))) {
             for (Path file : files.toList()) {
-                CONNECT_ROUTE.matcher(Files.readString(file)).results().forEach(found -> served.add(found.group(1) + " " + (found.group(2) == null ? "" : "/connectors/*")
-                        + (found.group(3) == null ? "" : found.group(3))));
+                CONNECT_ROUTE
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(found ->
+                                served.add(found.group(1) + " " + (found.group(2) == null ? "" : "/connectors/*")
+                                        + (found.group(3) == null ? "" : found.group(3))));
             }
         }
         assertThat(served).hasSizeGreaterThan(30).isSubsetOf(known);
@@ -42,11 +50,18 @@ class RoutesTest {
     @ParameterizedTest
     @CsvSource({
         "platform-core/kernel/src/main/java/io/millrace/kernel/status/PluginsResource.java, /plugins",
-        "streams-bundle/engine/src/main/java/io/millrace/streams/job/JobsResource.java, /jobs"})
+        "streams-bundle/engine/src/main/java/io/millrace/streams/job/JobsResource.java, /jobs"
+    })
     void everyPathOfOtherResourcesHasAPermission(String file, String prefix) throws IOException {
-        Set<String> known = RoutePermissions.all().stream().map(RoutePermissions.Route::path).filter(path -> path.startsWith(prefix)).flatMap(path -> Stream.of(path.split("/")))
+        Set<String> known = RoutePermissions.all().stream()
+                .map(RoutePermissions.Route::path)
+                .filter(path -> path.startsWith(prefix))
+                .flatMap(path -> Stream.of(path.split("/")))
                 .collect(Collectors.toSet());
-        Set<String> compared = SEGMENT.matcher(Files.readString(PROJECT.resolve(file))).results().map(found -> found.group(1)).collect(Collectors.toSet());
+        Set<String> compared = SEGMENT.matcher(Files.readString(PROJECT.resolve(file)))
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.toSet());
         compared.remove("mermaid");
         assertThat(compared).isNotEmpty().isSubsetOf(known);
     }
@@ -54,18 +69,49 @@ class RoutesTest {
     @Test
     void thereAreNoOtherResources() {
         Set<String> resources = Bundle.ALL.stream()
-                .filter(type -> !type.isInterface() && type.getAllRawInterfaces().stream().anyMatch(implemented -> implemented.getName().equals("io.millrace.api.http.HttpResource")))
-                .map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
-        assertThat(resources).as("REST resources; add permissions for the routes of a new one, and list it here")
-                .containsExactly("ClusterJobsResource", "ConnectRest", "Doorkeeper", "LazyResource", "MetricsResource", "PageData", "PageFiles", "PerCallerResource", "PluginsResource", "RestProxy",
-                        "SessionResource", "StatusResource", "UsersResource", "WaitingResource");
+                .filter(type -> !type.isInterface()
+                        && type.getAllRawInterfaces().stream()
+                                .anyMatch(implemented ->
+                                        implemented.getName().equals("io.millrace.api.http.HttpResource")))
+                .map(JavaClass::getSimpleName)
+                .collect(Collectors.toCollection(TreeSet::new));
+        assertThat(resources)
+                .as("REST resources; add permissions for the routes of a new one, and list it here")
+                .containsExactly(
+                        "ClusterJobsResource",
+                        "ConnectRest",
+                        "Doorkeeper",
+                        "LazyResource",
+                        "MetricsResource",
+                        "PageData",
+                        "PageFiles",
+                        "PerCallerResource",
+                        "PluginsResource",
+                        "RestProxy",
+                        "SessionResource",
+                        "StatusResource",
+                        "UsersResource",
+                        "WaitingResource");
     }
 
     @Test
     void theSecurityPageListsEveryPermission() {
-        Map<String, String> words = Map.of("VIEW", "`Describe`", "VIEW_CONFIGS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "AUTHENTICATED", "any ");
+        Map<String, String> words = Map.of(
+                "VIEW",
+                "`Describe`",
+                "VIEW_CONFIGS",
+                "`DescribeConfigs`",
+                "OPERATE",
+                "`AlterConfigs`",
+                "ADMINISTER",
+                "`Alter`",
+                "NONE",
+                "none",
+                "AUTHENTICATED",
+                "any ");
         String page = read(PROJECT.resolve("docs/security.md"));
-        assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name)).allSatisfy(permission -> assertThat(page).contains("| " + words.get(permission)));
+        assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name))
+                .allSatisfy(permission -> assertThat(page).contains("| " + words.get(permission)));
     }
 
     private static String read(Path file) {

@@ -25,17 +25,27 @@ final class RunningNode implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Process process;
     private final Path output;
     private String url;
 
     private RunningNode(Path directory) throws IOException {
         output = directory.resolve("node.out");
-        ProcessBuilder builder = new ProcessBuilder(DISTRIBUTION.resolve("bin/millrace").toString(), "start",
-                "--data", directory.resolve("data").toString(), "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0");
+        ProcessBuilder builder = new ProcessBuilder(
+                DISTRIBUTION.resolve("bin/millrace").toString(),
+                "start",
+                "--data",
+                directory.resolve("data").toString(),
+                "--listen",
+                "127.0.0.1:0",
+                "--http",
+                "127.0.0.1:0");
         builder.environment().put("XDG_STATE_HOME", directory.toString());
-        process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        process = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
     }
 
     /** Returns when every bundle serves its routes. */
@@ -43,7 +53,8 @@ final class RunningNode implements AutoCloseable {
         RunningNode node = new RunningNode(directory);
         try {
             node.await("the node to be ready", node::readUrl);
-            node.await("Connect to be ready", () -> node.send("GET", "/health", "").statusCode() == 200);
+            node.await(
+                    "Connect to be ready", () -> node.send("GET", "/health", "").statusCode() == 200);
             return node;
         } catch (Exception | AssertionError failure) {
             node.close();
@@ -58,8 +69,10 @@ final class RunningNode implements AutoCloseable {
     }
 
     HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT)
-                .header("Content-Type", "application/json").method(method, HttpRequest.BodyPublishers.ofString(body))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
+                .timeout(TIMEOUT)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }

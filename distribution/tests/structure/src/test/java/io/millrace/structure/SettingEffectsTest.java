@@ -34,7 +34,8 @@ class SettingEffectsTest {
         Files.walkFileTree(PROJECT, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                boolean skip = Stream.of("target", ".git", "src/main", "demo-data").anyMatch(directory::endsWith);
+                boolean skip =
+                        Stream.of("target", ".git", "src/main", "demo-data").anyMatch(directory::endsWith);
                 return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 
@@ -42,7 +43,9 @@ class SettingEffectsTest {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 String name = file.getFileName().toString();
                 if (name.endsWith("Test.java") || name.endsWith("IT.java")) {
-                    TEST_CLASSES.computeIfAbsent(name.replace(".java", ""), _ -> new ArrayList<>()).add(file);
+                    TEST_CLASSES
+                            .computeIfAbsent(name.replace(".java", ""), _ -> new ArrayList<>())
+                            .add(file);
                 }
                 return FileVisitResult.CONTINUE;
             }
@@ -52,7 +55,9 @@ class SettingEffectsTest {
     @Test
     void everyDocumentedSettingHasARowAndEveryRowASetting() throws IOException {
         String page = Files.readString(PROJECT.resolve("docs/configuration.md"));
-        List<String> documented = Stream.concat(documented(page, "keys", "node"), documented(page, "properties", "topic")).toList();
+        List<String> documented = Stream.concat(
+                        documented(page, "keys", "node"), documented(page, "properties", "topic"))
+                .toList();
 
         assertThat(documented).contains("node listen", "topic retention.ms");
         assertThat(rows().stream().map(Row::setting).distinct())
@@ -70,7 +75,8 @@ class SettingEffectsTest {
             }
             if (tests.isEmpty()) {
                 problems.add(row + ": the test does not exist");
-            } else if (tests.stream().noneMatch(source -> mentions(source, row.setting().split(" ")[1]))) {
+            } else if (tests.stream()
+                    .noneMatch(source -> mentions(source, row.setting().split(" ")[1]))) {
                 problems.add(row + ": neither the test nor the class members that it uses mention the setting");
             }
         }
@@ -80,54 +86,63 @@ class SettingEffectsTest {
     @Test
     void onlyCodeThatATestUsesCountsAsAMention() {
         String source = """
-                class ExampleTest {
-                    private static final String KEY = "in.constant";
+            class ExampleTest {
+                private static final String KEY = "in.constant";
 
-                    @BeforeEach
-                    void start() {
-                        set("in.setup");
-                    }
-
-                    @Test
-                    void first() {
-                        // "in.comment"
-                        helper("in.body=1", "family.member", "log.retention.ms");
-                    }
-
-                    @Test
-                    void second() {
-                        set("in.other");
-                    }
-
-                    private void helper(String... settings) {
-                        set(KEY);
-                    }
+                @BeforeEach
+                void start() {
+                    set("in.setup");
                 }
-                """;
+
+                @Test
+                void first() {
+                    // "in.comment"
+                    helper("in.body=1", "family.member", "log.retention.ms");
+                }
+
+                @Test
+                void second() {
+                    set("in.other");
+                }
+
+                private void helper(String... settings) {
+                    set(KEY);
+                }
+            }
+            """;
         String first = TestSource.of(source, "first").orElseThrow();
 
         assertThat(List.of("in.constant", "in.setup", "in.body", "family.*")).allMatch(key -> mentions(first, key));
-        assertThat(List.of("in.comment", "in.other", "retention.ms", "log.retention", "helper")).noneMatch(key -> mentions(first, key));
+        assertThat(List.of("in.comment", "in.other", "retention.ms", "log.retention", "helper"))
+                .noneMatch(key -> mentions(first, key));
         assertThat(TestSource.of(source, "helper")).isEmpty();
         assertThat(TestSource.of(source, "absent")).isEmpty();
     }
 
     /** Matches the whole name inside a string. A name that ends in a star matches every name with that prefix. */
     private static boolean mentions(String source, String key) {
-        String name = key.endsWith("*") ? Pattern.quote(key.substring(0, key.length() - 1)) + "\\w" : Pattern.quote(key) + "[\"=,]";
+        String name = key.endsWith("*")
+                ? Pattern.quote(key.substring(0, key.length() - 1)) + "\\w"
+                : Pattern.quote(key) + "[\"=,]";
         return Pattern.compile("([\" ]|--set=)" + name).matcher(source).find();
     }
 
     private static Stream<String> documented(String page, String table, String scope) {
         int from = page.indexOf("<!-- " + table + ":");
-        return DOCUMENTED.matcher(page.substring(from, page.indexOf("<!-- end -->", from))).results().map(match -> scope + " " + match.group(1));
+        return DOCUMENTED
+                .matcher(page.substring(from, page.indexOf("<!-- end -->", from)))
+                .results()
+                .map(match -> scope + " " + match.group(1));
     }
 
     private static List<Row> rows() throws IOException {
-        return Files.readAllLines(TABLE).stream().filter(line -> !line.isBlank() && !line.startsWith("#")).map(line -> {
-            String[] words = line.strip().split("\\s+|#", -1);
-            assertThat(words).as("SCOPE SETTING TestClass#method").hasSize(4);
-            return new Row(words[0] + " " + words[1], words[2], words[3]);
-        }).toList();
+        return Files.readAllLines(TABLE).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> {
+                    String[] words = line.strip().split("\\s+|#", -1);
+                    assertThat(words).as("SCOPE SETTING TestClass#method").hasSize(4);
+                    return new Row(words[0] + " " + words[1], words[2], words[3]);
+                })
+                .toList();
     }
 }

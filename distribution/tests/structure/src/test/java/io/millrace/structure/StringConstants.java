@@ -13,8 +13,7 @@ import java.util.List;
 /** Reads the string constants of a compiled class, in which the compiler has already joined constant expressions. */
 final class StringConstants {
 
-    private StringConstants() {
-    }
+    private StringConstants() {}
 
     static List<String> of(JavaClass type) {
         String resource = "/" + type.getName().replace('.', '/') + ".class";

@@ -22,18 +22,27 @@ final class TestSource {
 
     /** Returns the test, the class's setup and all members that they use, without comments, if the test exists. */
     static Optional<String> of(String source, String method) {
-        List<String> members = List.of(BETWEEN_MEMBERS.split(COMMENT.matcher(source).replaceAll("")));
+        List<String> members =
+                List.of(BETWEEN_MEMBERS.split(COMMENT.matcher(source).replaceAll("")));
         Set<String> used = new LinkedHashSet<>();
-        members.stream().filter(member -> isTest(member) && name(member).equals(method)).forEach(used::add);
+        members.stream()
+                .filter(member -> isTest(member) && name(member).equals(method))
+                .forEach(used::add);
         if (used.isEmpty()) {
             return Optional.empty();
         }
-        members.stream().filter(member -> member.contains("@BeforeAll") || member.contains("@BeforeEach")).forEach(used::add);
-        List<String> helpers = members.stream().filter(member -> member.startsWith("    ") && !isTest(member)).toList();
+        members.stream()
+                .filter(member -> member.contains("@BeforeAll") || member.contains("@BeforeEach"))
+                .forEach(used::add);
+        List<String> helpers = members.stream()
+                .filter(member -> member.startsWith("    ") && !isTest(member))
+                .toList();
         while (true) {
             String text = String.join("", used);
             Set<String> words = Set.copyOf(Arrays.asList(text.split("\\W+", -1)));
-            if (!used.addAll(helpers.stream().filter(member -> words.contains(name(member))).toList())) {
+            if (!used.addAll(helpers.stream()
+                    .filter(member -> words.contains(name(member)))
+                    .toList())) {
                 return Optional.of(text);
             }
         }

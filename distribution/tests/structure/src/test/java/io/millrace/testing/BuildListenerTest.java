@@ -81,7 +81,9 @@ class BuildListenerTest {
         Path list = Files.createDirectory(root.resolve(".ci")).resolve("allowed-skips.txt");
         Files.writeString(list, "# comment\n\nno IPv6 | not on every network\n");
         properties.setProperty("millrace.root", root.toString());
-        assertThat(run(skipping)).startsWith("SKIPPED BuildListenerTest$" + skipping.getSimpleName()).contains(MISSING);
+        assertThat(run(skipping))
+                .startsWith("SKIPPED BuildListenerTest$" + skipping.getSimpleName())
+                .contains(MISSING);
 
         properties.setProperty("millrace.strict", "true");
         assertThatThrownBy(() -> run(skipping)).hasMessageContainingAll(MISSING, ".ci/allowed-skips.txt");
@@ -98,14 +100,17 @@ class BuildListenerTest {
         properties.setProperty("millrace.root", "../../..");
         properties.setProperty("millrace.suite", "search");
         assertThat(run(Failing.class).lines())
-                .containsExactly("REPLAY ./mvnw package -Psearch -pl distribution/tests/structure -am -DskipLint -Dseed="
-                        + Seed.get() + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest='BuildListenerTest$Failing#test'");
+                .containsExactly(
+                        "REPLAY ./mvnw package -Psearch -pl distribution/tests/structure -am -DskipLint -Dseed="
+                                + Seed.get()
+                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest='BuildListenerTest$Failing#test'");
     }
 
     @Test
     void anIntegrationTestIsReplayedWithoutTheUnitTests() {
         assertThat(new ReplayCommand("distribution/tests/itest", "", 7).of("io.millrace.itest.DemoIT", null))
-                .isEqualTo("./mvnw verify -pl distribution/tests/itest -am -DskipLint -Dseed=7 -DskipUnitTests -Dit.test='DemoIT'");
+                .isEqualTo("./mvnw verify -pl distribution/tests/itest -am -DskipLint -Dseed=7 -DskipUnitTests"
+                        + " -Dit.test='DemoIT'");
     }
 
     private String run(Class<?> tests) {
@@ -115,9 +120,10 @@ class BuildListenerTest {
                 .addLauncherSessionListeners(new BuildListener(properties, new PrintStream(output, true, UTF_8)))
                 .build();
         try (LauncherSession session = LauncherFactory.openSession(config)) {
-            session.getLauncher().execute(LauncherDiscoveryRequestBuilder.request()
-                    .selectors(DiscoverySelectors.selectClass(tests))
-                    .build());
+            session.getLauncher()
+                    .execute(LauncherDiscoveryRequestBuilder.request()
+                            .selectors(DiscoverySelectors.selectClass(tests))
+                            .build());
         }
         return output.toString(UTF_8);
     }

@@ -22,12 +22,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GateRulesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
-    private static final Pattern OWN_SEED = Pattern.compile("new (Splittable)?Random\\((System\\.\\w+\\(\\))?\\)"
-            + "|ThreadLocalRandom\\.current\\(|Math\\.random\\(|(?i:seed)[^;\\n=]*= [^;\\n]*System\\.(nanoTime|currentTime)");
+    private static final Pattern OWN_SEED = Pattern.compile(
+            "new (Splittable)?Random\\((System\\.\\w+\\(\\))?\\)|ThreadLocalRandom\\.current\\(|Math\\.random\\(|(?i:seed)[^;\\n"
+                + "=]*= [^;\\n"
+                + "]*System\\.(nanoTime|currentTime)");
     private static final Pattern HAS_TESTS = Pattern.compile("(?m)^\\s*@(Test|ParameterizedTest|TestFactory)\\b");
     private static final Pattern SWITCHED_OFF = Pattern.compile("(?m)^\\s*@(Disabled|Enabled)\\w*");
-    private static final Pattern TIME_BOUND = Pattern.compile("assertTimeout"
-            + "|assertThat\\([^;]*(nanoTime|currentTimeMillis)\\(\\) - [^;]*\\.(isLessThan|isBetween)");
+    private static final Pattern TIME_BOUND = Pattern.compile(
+            "assertTimeout" + "|assertThat\\([^;]*(nanoTime|currentTimeMillis)\\(\\) - [^;]*\\.(isLessThan|isBetween)");
     private static final Pattern CLASS_IN_SUITE = Pattern.compile("(?m)^@Tag\\(Suite\\.(FAULTS|COMPAT|TIMING)\\)");
     private static final Pattern TIMING_METHOD = Pattern.compile("(?ms)^    @Tag\\(Suite\\.TIMING\\).*?^    }$");
 
@@ -39,8 +41,11 @@ class GateRulesTest {
         Files.walkFileTree(PROJECT, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                boolean skip = directory.endsWith("target") || directory.endsWith(".git") || directory.endsWith("src/main")
-                        || directory.endsWith("demo-data") || directory.endsWith("io/millrace/testing");
+                boolean skip = directory.endsWith("target")
+                        || directory.endsWith(".git")
+                        || directory.endsWith("src/main")
+                        || directory.endsWith("demo-data")
+                        || directory.endsWith("io/millrace/testing");
                 return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 
@@ -58,21 +63,28 @@ class GateRulesTest {
 
     @Test
     void randomnessComesFromTheSeed() {
-        assertThat(files((_, source) -> OWN_SEED.matcher(source).find())).as("use Seed.get()").isEmpty();
+        assertThat(files((_, source) -> OWN_SEED.matcher(source).find()))
+                .as("use Seed.get()")
+                .isEmpty();
     }
 
     @Test
     void theSearchSuiteRunsEverySeededTestOfTheGate() {
-        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find() && source.contains("Seed.get()")
-                        && !source.contains("@Tag(Suite.SEEDED)") && !CLASS_IN_SUITE.matcher(source).find()))
+        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find()
+                        && source.contains("Seed.get()")
+                        && !source.contains("@Tag(Suite.SEEDED)")
+                        && !CLASS_IN_SUITE.matcher(source).find()))
                 .as("add @Tag(Suite.SEEDED)")
                 .isEmpty();
     }
 
     @Test
     void theGateHasNoUpperBoundOnElapsedTime() {
-        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find() && !CLASS_IN_SUITE.matcher(source).find()
-                        && TIME_BOUND.matcher(TIMING_METHOD.matcher(source).replaceAll("")).find()))
+        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find()
+                        && !CLASS_IN_SUITE.matcher(source).find()
+                        && TIME_BOUND
+                                .matcher(TIMING_METHOD.matcher(source).replaceAll(""))
+                                .find()))
                 .as("assert the outcome, or add @Tag(Suite.TIMING)")
                 .isEmpty();
     }
@@ -82,8 +94,10 @@ class GateRulesTest {
         assertThat(files((_, source) -> SWITCHED_OFF.matcher(source).find() || source.contains("@Tag(\"")))
                 .as("tag it with a constant of Suite; skip with an assumption that names what is missing")
                 .isEmpty();
-        assertThat(files((path, source) -> HAS_TESTS.matcher(source).find() && !source.contains("abstract class")
-                        && !path.endsWith("Test.java") && !path.endsWith("IT.java")))
+        assertThat(files((path, source) -> HAS_TESTS.matcher(source).find()
+                        && !source.contains("abstract class")
+                        && !path.endsWith("Test.java")
+                        && !path.endsWith("IT.java")))
                 .as("Maven runs only *Test and *IT")
                 .isEmpty();
     }
@@ -91,21 +105,24 @@ class GateRulesTest {
     @Test
     void everyModuleWithIntegrationTestsRunsThem() {
         assertThat(files((path, _) -> path.endsWith("IT.java")).stream()
-                        .map(path -> PROJECT.resolve(path.substring(0, path.indexOf("src/test/"))).resolve("pom.xml"))
+                        .map(path -> PROJECT.resolve(path.substring(0, path.indexOf("src/test/")))
+                                .resolve("pom.xml"))
                         .distinct())
                 .isNotEmpty()
                 .allSatisfy(pom -> assertThat(pom).content().contains("maven-failsafe-plugin"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "new Random().nextLong();",
-        "long seed = Long.getLong(\"seed\", System.nanoTime());",
-        "new SplittableRandom(System.currentTimeMillis());",
-        "assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(LIMIT);"
-    })
+    @ValueSource(
+            strings = {
+                "new Random().nextLong();",
+                "long seed = Long.getLong(\"seed\", System.nanoTime());",
+                "new SplittableRandom(System.currentTimeMillis());",
+                "assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(LIMIT);"
+            })
     void violationsAreRecognized(String source) {
-        assertThat(OWN_SEED.matcher(source).find() || TIME_BOUND.matcher(source).find()).isTrue();
+        assertThat(OWN_SEED.matcher(source).find() || TIME_BOUND.matcher(source).find())
+                .isTrue();
     }
 
     private static List<String> files(BiPredicate<String, String> pathAndSource) {

@@ -12,7 +12,8 @@ import java.util.Set;
  * @param leaderless the number of offline partitions
  * @param awaited    the nodes that hold the data of the offline partitions, which get a leader when these return
  */
-public record Replication(int partitions, Map<Integer, Integer> leads, int lacking, int leaderless, Set<Integer> awaited) {
+public record Replication(
+        int partitions, Map<Integer, Integer> leads, int lacking, int leaderless, Set<Integer> awaited) {
 
     static final Replication UNKNOWN = new Replication(0, Map.of(), 0, 0, Set.of());
 

@@ -22,5 +22,6 @@ public interface OtherNodes {
      * @param timeout the timeout for each response
      * @return the responses by node id, including errors; nodes that do not respond are absent
      */
-    Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration timeout) throws InterruptedException;
+    Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration timeout)
+            throws InterruptedException;
 }

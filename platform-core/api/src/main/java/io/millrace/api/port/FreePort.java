@@ -17,7 +17,8 @@ public final class FreePort {
     /** The ephemeral range starts at 32768 on Linux and at 49152 elsewhere. */
     private static final int END = 32_768;
 
-    private static final AtomicInteger NEXT = new AtomicInteger(ThreadLocalRandom.current().nextInt(END - FIRST));
+    private static final AtomicInteger NEXT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(END - FIRST));
 
     private FreePort() {}
 
@@ -46,7 +47,8 @@ public final class FreePort {
                 return first;
             }
         }
-        throw new IOException("no port from " + FIRST + " to " + (END - 1) + " is free on 127.0.0.1; stop servers that are not needed");
+        throw new IOException("no port from " + FIRST + " to " + (END - 1)
+                + " is free on 127.0.0.1; stop servers that are not needed");
     }
 
     private static boolean areFree(InetAddress loopback, int first, int ports) throws IOException {

@@ -12,7 +12,10 @@ import java.util.Optional;
 public interface RecordConverters {
 
     /** Keys and values have separate converters. */
-    enum Part { KEY, VALUE }
+    enum Part {
+        KEY,
+        VALUE
+    }
 
     /**
      * A converter with its settings.
@@ -62,14 +65,16 @@ public interface RecordConverters {
      * @return the bytes and headers of each item, up to and including the first that violates the schema
      * @throws IllegalArgumentException in the same cases as {@link #read}
      */
-    List<Writing> write(String topic, Part part, Choice converter, List<byte[]> json, Content template) throws InterruptedException;
+    List<Writing> write(String topic, Part part, Choice converter, List<byte[]> json, Content template)
+            throws InterruptedException;
 
     /**
      * Serializes a single key or value.
      *
      * @throws IllegalArgumentException also if it violates the schema
      */
-    default Content write(String topic, Part part, Choice converter, byte[] json, Content template) throws InterruptedException {
+    default Content write(String topic, Part part, Choice converter, byte[] json, Content template)
+            throws InterruptedException {
         Writing result = write(topic, part, converter, List.of(json), template).getFirst();
         if (result.content() == null) {
             throw new IllegalArgumentException(result.problem());

@@ -34,6 +34,7 @@ public final class KafkaClients implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
     /** The consumers pooled between requests. Concurrent requests create more. */
     private static final int MAX_IDLE_CONSUMERS = 2;
+
     private static final int MAX_REQUEST_BYTES = 64 << 20;
 
     private final Supplier<Broker> brokers;
@@ -71,7 +72,8 @@ public final class KafkaClients implements AutoCloseable {
     public synchronized Admin admin() {
         resetIfAddressChanged();
         if (admin == null) {
-            admin = create(() -> Admin.create(settings("console-admin", Map.of("default.api.timeout.ms", 20_000, "request.timeout.ms", 15_000))));
+            admin = create(() -> Admin.create(
+                    settings("console-admin", Map.of("default.api.timeout.ms", 20_000, "request.timeout.ms", 15_000))));
         }
         return admin;
     }
@@ -101,14 +103,28 @@ public final class KafkaClients implements AutoCloseable {
     private synchronized Producer<byte[], byte[]> unbatchedProducer() {
         resetIfAddressChanged();
         if (unbatchedProducer == null) {
-            unbatchedProducer = newProducer("http-large-producer", Map.of("linger.ms", 0, "buffer.memory", MAX_REQUEST_BYTES));
+            unbatchedProducer =
+                    newProducer("http-large-producer", Map.of("linger.ms", 0, "buffer.memory", MAX_REQUEST_BYTES));
         }
         return unbatchedProducer;
     }
 
     private Producer<byte[], byte[]> newProducer(String clientId, Map<String, ?> overrides) {
-        Map<String, Object> settings = settings(clientId, Map.of("acks", "all", "enable.idempotence", true, "max.block.ms", 5_000L,
-                "delivery.timeout.ms", 30_000, "request.timeout.ms", 20_000, "max.request.size", MAX_REQUEST_BYTES));
+        Map<String, Object> settings = settings(
+                clientId,
+                Map.of(
+                        "acks",
+                        "all",
+                        "enable.idempotence",
+                        true,
+                        "max.block.ms",
+                        5_000L,
+                        "delivery.timeout.ms",
+                        30_000,
+                        "request.timeout.ms",
+                        20_000,
+                        "max.request.size",
+                        MAX_REQUEST_BYTES));
         settings.putAll(overrides);
         return create(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
     }
@@ -123,8 +139,11 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     private static Producer<byte[], byte[]> closeIfUnused(Producer<byte[], byte[]> producer) {
-        if (producer == null || producer.metrics().entrySet().stream().anyMatch(metric -> metric.getKey().name().equals("record-send-total")
-                && metric.getValue().metricValue() instanceof Number sent && sent.longValue() > 0)) {
+        if (producer == null
+                || producer.metrics().entrySet().stream()
+                        .anyMatch(metric -> metric.getKey().name().equals("record-send-total")
+                                && metric.getValue().metricValue() instanceof Number sent
+                                && sent.longValue() > 0)) {
             return producer;
         }
         Thread.ofVirtual().name("http-producer-closing").start(() -> producer.close(Duration.ZERO));
@@ -157,8 +176,21 @@ public final class KafkaClients implements AutoCloseable {
             consumer = idleConsumers.poll();
         }
         if (consumer == null) {
-            consumer = consumer("console-reader", Map.of("enable.auto.commit", false, "auto.offset.reset", "earliest", "isolation.level", "read_committed",
-                    "allow.auto.create.topics", false, "default.api.timeout.ms", 15_000, "fetch.max.wait.ms", 200));
+            consumer = consumer(
+                    "console-reader",
+                    Map.of(
+                            "enable.auto.commit",
+                            false,
+                            "auto.offset.reset",
+                            "earliest",
+                            "isolation.level",
+                            "read_committed",
+                            "allow.auto.create.topics",
+                            false,
+                            "default.api.timeout.ms",
+                            15_000,
+                            "fetch.max.wait.ms",
+                            200));
         }
         boolean succeeded = false;
         try {
@@ -174,7 +206,9 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     private synchronized boolean returnToPool(Consumer<byte[], byte[]> consumer, String borrowedAddress) {
-        return idleConsumers.size() < MAX_IDLE_CONSUMERS && borrowedAddress.equals(address) && idleConsumers.add(consumer);
+        return idleConsumers.size() < MAX_IDLE_CONSUMERS
+                && borrowedAddress.equals(address)
+                && idleConsumers.add(consumer);
     }
 
     /** Waits for the result, and rethrows the client's exception unwrapped. */

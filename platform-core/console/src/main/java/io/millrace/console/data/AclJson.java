@@ -24,23 +24,35 @@ final class AclJson {
 
     /** The constants of Kafka's enums that are valid only in filters. */
     private static final Set<String> FILTER_ONLY = Set.of("UNKNOWN", "ANY", "MATCH");
+
     private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     private AclJson() {}
 
     static ObjectNode of(AclBinding acl) {
-        return Json.object().put("principal", acl.entry().principal()).put("host", acl.entry().host()).put("permission", acl.entry().permissionType().name())
-                .put("operation", acl.entry().operation().name()).put("resource_type", acl.pattern().resourceType().name())
-                .put("pattern_type", acl.pattern().patternType().name()).put("resource_name", acl.pattern().name());
+        return Json.object()
+                .put("principal", acl.entry().principal())
+                .put("host", acl.entry().host())
+                .put("permission", acl.entry().permissionType().name())
+                .put("operation", acl.entry().operation().name())
+                .put("resource_type", acl.pattern().resourceType().name())
+                .put("pattern_type", acl.pattern().patternType().name())
+                .put("resource_name", acl.pattern().name());
     }
 
     /** Parses any ACL that a broker may have stored. */
     static AclBinding parse(JsonNode json) {
-        Fields.rejectUnknown(json, "principal", "host", "permission", "operation", "resource_type", "pattern_type", "resource_name");
+        Fields.rejectUnknown(
+                json, "principal", "host", "permission", "operation", "resource_type", "pattern_type", "resource_name");
         return new AclBinding(
-                new ResourcePattern(constant(json, "resource_type", ResourceType.values()), Json.text(json, "resource_name"),
+                new ResourcePattern(
+                        constant(json, "resource_type", ResourceType.values()),
+                        Json.text(json, "resource_name"),
                         constant(json, "pattern_type", PatternType.values())),
-                new AccessControlEntry(Json.text(json, "principal"), Json.text(json, "host"), constant(json, "operation", AclOperation.values()),
+                new AccessControlEntry(
+                        Json.text(json, "principal"),
+                        Json.text(json, "host"),
+                        constant(json, "operation", AclOperation.values()),
                         constant(json, "permission", AclPermissionType.values())));
     }
 
@@ -48,18 +60,28 @@ final class AclJson {
     static AclBinding parseNew(JsonNode json) {
         AclBinding acl = parse(json);
         ResourcePattern pattern = acl.pattern();
-        boolean isWildcard = pattern.patternType() == PatternType.LITERAL && pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
-        if (pattern.resourceType() == ResourceType.TOPIC && !isWildcard && !TOPIC_NAME.matcher(pattern.name()).matches()) {
-            throw new HttpError(422, "no topic can match '" + pattern.name() + "': use a topic name, a prefix without * with the pattern type Prefixed,"
-                    + " or * with the pattern type Literal for all topics");
+        boolean isWildcard = pattern.patternType() == PatternType.LITERAL
+                && pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
+        if (pattern.resourceType() == ResourceType.TOPIC
+                && !isWildcard
+                && !TOPIC_NAME.matcher(pattern.name()).matches()) {
+            throw new HttpError(
+                    422,
+                    "no topic can match '" + pattern.name()
+                            + "': use a topic name, a prefix without * with the pattern type Prefixed,"
+                            + " or * with the pattern type Literal for all topics");
         }
         return acl;
     }
 
     private static <T extends Enum<T>> T constant(JsonNode json, String field, T[] constants) {
         String name = Json.text(json, field);
-        List<T> valid = Arrays.stream(constants).filter(constant -> !FILTER_ONLY.contains(constant.name())).toList();
-        return valid.stream().filter(constant -> constant.name().equals(name)).findFirst()
+        List<T> valid = Arrays.stream(constants)
+                .filter(constant -> !FILTER_ONLY.contains(constant.name()))
+                .toList();
+        return valid.stream()
+                .filter(constant -> constant.name().equals(name))
+                .findFirst()
                 .orElseThrow(() -> new HttpError(422, field + " must be one of " + valid + ", not " + name));
     }
 }

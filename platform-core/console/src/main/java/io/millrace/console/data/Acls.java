@@ -18,8 +18,11 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** Lists, creates and deletes ACLs with the caller's admin client, so the broker authorizes the calls. Thread-safe. */
 final class Acls {
 
-    private static final Comparator<AclBinding> ORDER = Comparator.comparing((AclBinding acl) -> acl.entry().principal())
-            .thenComparing(acl -> acl.pattern().resourceType()).thenComparing(acl -> acl.pattern().name()).thenComparing(AclBinding::toString);
+    private static final Comparator<AclBinding> ORDER = Comparator.comparing(
+                    (AclBinding acl) -> acl.entry().principal())
+            .thenComparing(acl -> acl.pattern().resourceType())
+            .thenComparing(acl -> acl.pattern().name())
+            .thenComparing(AclBinding::toString);
 
     private final KafkaClients clients;
 
@@ -36,7 +39,12 @@ final class Acls {
         ObjectNode response = Json.object().put("external", isExternal);
         ArrayNode acls = response.putArray("acls");
         try {
-            KafkaClients.await(clients.admin().describeAcls(AclBindingFilter.ANY).values()).stream().sorted(ORDER).map(AclJson::of).forEach(acls::add);
+            KafkaClients.await(
+                            clients.admin().describeAcls(AclBindingFilter.ANY).values())
+                    .stream()
+                    .sorted(ORDER)
+                    .map(AclJson::of)
+                    .forEach(acls::add);
             return response.put("state", "enabled");
         } catch (SecurityDisabledException | UnsupportedVersionException _) {
             return response.put("state", "disabled");
@@ -56,7 +64,9 @@ final class Acls {
         if (!acls.isArray() || acls.isEmpty()) {
             throw new HttpError(422, "acls must be a list of at least one ACL");
         }
-        KafkaClients.await(clients.admin().createAcls(acls.valueStream().map(AclJson::parseNew).toList()).all());
+        KafkaClients.await(clients.admin()
+                .createAcls(acls.valueStream().map(AclJson::parseNew).toList())
+                .all());
         return PageData.done();
     }
 
@@ -71,7 +81,9 @@ final class Acls {
             fields.put(name, values.getFirst());
         });
         AclBinding acl = AclJson.parse(fields);
-        if (KafkaClients.await(clients.admin().deleteAcls(List.of(acl.toFilter())).all()).isEmpty()) {
+        if (KafkaClients.await(
+                        clients.admin().deleteAcls(List.of(acl.toFilter())).all())
+                .isEmpty()) {
             throw new HttpError(404, "ACL " + acl + " does not exist");
         }
         return PageData.done();
@@ -80,8 +92,10 @@ final class Acls {
     /** On an external cluster all callers share the node's credentials, which they must not use to change ACLs. */
     private void requireCallersClient() {
         if (clients.broker().isForeign()) {
-            throw new HttpError(403, "the ACLs of an external Kafka cluster are read-only here, because the node would change them with its own credentials;"
-                    + " use kafka-acls.sh");
+            throw new HttpError(
+                    403,
+                    "the ACLs of an external Kafka cluster are read-only here, because the node would change them with"
+                            + " its own credentials; use kafka-acls.sh");
         }
     }
 }

@@ -21,8 +21,10 @@ record ConverterAuthorizer(BundleContext context, Identity caller) {
     /** @param operation {@code READ} or {@code WRITE} */
     void checkTopic(String operation, String topic) {
         if (!allows(new Wish(operation, "TOPIC", topic), "use a converter")) {
-            throw new HttpError(403, caller.principal() + " may not use converters on topic " + topic
-                    + "; it requires the " + (operation.equals("READ") ? "Read" : "Write") + " permission on the topic");
+            throw new HttpError(
+                    403,
+                    caller.principal() + " may not use converters on topic " + topic + "; it requires the "
+                            + (operation.equals("READ") ? "Read" : "Write") + " permission on the topic");
         }
     }
 
@@ -30,9 +32,11 @@ record ConverterAuthorizer(BundleContext context, Identity caller) {
     void checkSettings(Map<String, String> settings) {
         if (!BOOLEANS.containsAll(settings.values())
                 && !allows(Wish.ofCluster("ALTER_CONFIGS"), "configure a converter")) {
-            throw new HttpError(403, caller.principal() + " may not give a converter settings other than true and"
-                    + " false; it requires the AlterConfigs permission on the cluster. Without settings, the converter uses"
-                    + " those of a connector or of the node");
+            throw new HttpError(
+                    403,
+                    caller.principal() + " may not give a converter settings other than true and false; it requires"
+                            + " the AlterConfigs permission on the cluster. Without settings, the converter"
+                            + " uses those of a connector or of the node");
         }
     }
 
@@ -40,6 +44,8 @@ record ConverterAuthorizer(BundleContext context, Identity caller) {
         ServiceReference<Access> reference = context.getServiceReference(Access.class);
         Access access = reference == null ? null : context.getService(reference);
         // Only authenticated users have a host, and an external Kafka cluster has none.
-        return access == null ? caller.host().isEmpty() : access.allows(caller.principal(), caller.host(), action, request);
+        return access == null
+                ? caller.host().isEmpty()
+                : access.allows(caller.principal(), caller.host(), action, request);
     }
 }

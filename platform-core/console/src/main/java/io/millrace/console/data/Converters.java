@@ -75,9 +75,15 @@ final class Converters {
         }
         String name = selection.path("name").asText().strip();
         Map<String, String> settings = new HashMap<>();
-        selection.path("settings").properties().forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
+        selection
+                .path("settings")
+                .properties()
+                .forEach(setting ->
+                        settings.put(setting.getKey(), setting.getValue().asText()));
         authorizer.checkSettings(settings);
-        return name.isEmpty() ? Optional.empty() : Optional.of(settings.isEmpty() ? converters.named(name, part) : new Choice(name, settings, ""));
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(settings.isEmpty() ? converters.named(name, part) : new Choice(name, settings, ""));
     }
 
     private static byte[] bytes(ConsumerRecord<byte[], byte[]> record, Part part) {
@@ -91,16 +97,28 @@ final class Converters {
     }
 
     /** If the converter is unusable, nothing is converted and {@code converterInfo} has the reason. */
-    Column read(String topic, Part part, JsonNode selections, List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
+    Column read(String topic, Part part, JsonNode selections, List<ConsumerRecord<byte[], byte[]>> records)
+            throws InterruptedException {
         RecordConverters converters = service().orElse(null);
-        Choice choice = converters == null ? null : choice(converters, topic, part, selection(selections, part)).orElse(null);
+        Choice choice = converters == null
+                ? null
+                : choice(converters, topic, part, selection(selections, part)).orElse(null);
         if (choice == null) {
             return UNCONVERTED;
         }
         ObjectNode converterInfo = Json.object().put("name", choice.name()).put("origin", choice.origin());
-        List<ConsumerRecord<byte[], byte[]>> nonNull = records.stream().filter(record -> bytes(record, part) != null).toList();
+        List<ConsumerRecord<byte[], byte[]>> nonNull =
+                records.stream().filter(record -> bytes(record, part) != null).toList();
         try {
-            List<Reading> converted = nonNull.isEmpty() ? List.of() : converters.read(topic, part, choice, nonNull.stream().map(record -> content(record, part)).toList());
+            List<Reading> converted = nonNull.isEmpty()
+                    ? List.of()
+                    : converters.read(
+                            topic,
+                            part,
+                            choice,
+                            nonNull.stream()
+                                    .map(record -> content(record, part))
+                                    .toList());
             List<Reading> all = new ArrayList<>();
             int next = 0;
             for (ConsumerRecord<byte[], byte[]> record : records) {
@@ -125,8 +143,18 @@ final class Converters {
             for (Map.Entry<String, JsonNode> header : item.path("headers").properties()) {
                 headers.add(header.getKey(), header.getValue().binaryValue());
             }
-            records.add(new ConsumerRecord<>(topic, 0, records.size(), 0, TimestampType.CREATE_TIME, 0, 0, item.path("key").binaryValue(), item.path("value").binaryValue(),
-                    headers, Optional.empty()));
+            records.add(new ConsumerRecord<>(
+                    topic,
+                    0,
+                    records.size(),
+                    0,
+                    TimestampType.CREATE_TIME,
+                    0,
+                    0,
+                    item.path("key").binaryValue(),
+                    item.path("value").binaryValue(),
+                    headers,
+                    Optional.empty()));
         }
         ObjectNode response = Json.object();
         ArrayNode converted = response.putArray("records");
@@ -136,8 +164,13 @@ final class Converters {
             for (int i = 0; i < records.size(); i++) {
                 Reading reading = column.of(i);
                 ObjectNode item = (ObjectNode) converted.get(i);
-                item.put(name(part), reading == null || reading.json() == null ? bytes(records.get(i), part) : reading.json());
-                String problem = column.converterInfo() != null && column.converterInfo().has("problem") ? column.converterInfo().path("problem").asText() : reading == null ? "" : reading.problem();
+                item.put(
+                        name(part),
+                        reading == null || reading.json() == null ? bytes(records.get(i), part) : reading.json());
+                String problem =
+                        column.converterInfo() != null && column.converterInfo().has("problem")
+                                ? column.converterInfo().path("problem").asText()
+                                : reading == null ? "" : reading.problem();
                 if (!problem.isEmpty()) {
                     item.put("problem", problem);
                 }
@@ -160,8 +193,15 @@ final class Converters {
      * @param json          in the format that the console displays
      * @param recentRecords records of the topic, newest first; the first one supplies the schema
      */
-    ObjectNode write(String topic, Part part, JsonNode selections, String json, List<ConsumerRecord<byte[], byte[]>> recentRecords) throws InterruptedException {
-        Writing written = serialize(topic, part, selections, List.of(json), recentRecords).getFirst();
+    ObjectNode write(
+            String topic,
+            Part part,
+            JsonNode selections,
+            String json,
+            List<ConsumerRecord<byte[], byte[]>> recentRecords)
+            throws InterruptedException {
+        Writing written =
+                serialize(topic, part, selections, List.of(json), recentRecords).getFirst();
         if (written.content() == null) {
             throw new HttpError(422, written.problem());
         }
@@ -170,21 +210,48 @@ final class Converters {
         return response;
     }
 
-    private List<Writing> serialize(String topic, Part part, JsonNode selections, List<String> json, List<ConsumerRecord<byte[], byte[]>> recentRecords) throws InterruptedException {
+    private List<Writing> serialize(
+            String topic,
+            Part part,
+            JsonNode selections,
+            List<String> json,
+            List<ConsumerRecord<byte[], byte[]>> recentRecords)
+            throws InterruptedException {
         authorizer.checkTopic("WRITE", topic);
-        RecordConverters converters = service().orElseThrow(() -> new HttpError(503, "converters are unavailable while the Connect runtime starts or stops; try again in a moment"));
-        Choice choice = choice(converters, topic, part, selection(selections, part)).orElseThrow(() -> new HttpError(422, "there is no converter for " + topic + ": neither its connectors nor the node have a "
-                + name(part) + ".converter from a plugin"));
-        Content template = recentRecords.stream().filter(record -> bytes(record, part) != null).findFirst().map(record -> content(record, part)).orElse(null);
+        RecordConverters converters = service()
+                .orElseThrow(() -> new HttpError(
+                        503,
+                        "converters are unavailable while the Connect runtime starts or stops; try again in a moment"));
+        Choice choice = choice(converters, topic, part, selection(selections, part))
+                .orElseThrow(() -> new HttpError(
+                        422,
+                        "there is no converter for " + topic + ": neither its connectors nor the node have a "
+                                + name(part) + ".converter from a plugin"));
+        Content template = recentRecords.stream()
+                .filter(record -> bytes(record, part) != null)
+                .findFirst()
+                .map(record -> content(record, part))
+                .orElse(null);
         try {
-            return converters.write(topic, part, choice, json.stream().map(item -> item.getBytes(StandardCharsets.UTF_8)).toList(), template);
+            return converters.write(
+                    topic,
+                    part,
+                    choice,
+                    json.stream()
+                            .map(item -> item.getBytes(StandardCharsets.UTF_8))
+                            .toList(),
+                    template);
         } catch (IllegalArgumentException e) {
             throw new HttpError(422, e.getMessage());
         }
     }
 
     private static void putHeaders(ObjectNode response, Content written) {
-        written.headers().forEach((name, value) -> response.withArray("headers").addObject().put("name", name).put("value", value));
+        written.headers()
+                .forEach((name, value) -> response.withArray("headers")
+                        .addObject()
+                        .put("name", name)
+                        .put("value", value));
     }
 
     /**
@@ -192,16 +259,27 @@ final class Converters {
      *
      * @param request has records with {@code key} and {@code value}; each is optional
      */
-    ObjectNode write(String topic, ObjectNode request, List<ConsumerRecord<byte[], byte[]>> recentRecords) throws InterruptedException {
+    ObjectNode write(String topic, ObjectNode request, List<ConsumerRecord<byte[], byte[]>> recentRecords)
+            throws InterruptedException {
         JsonNode records = request.path("records");
         List<ObjectNode> results = new ArrayList<>();
         records.forEach(_ -> results.add(Json.object()));
         for (Part part : Part.values()) {
-            List<Integer> present = IntStream.range(0, results.size()).filter(record -> records.path(record).hasNonNull(name(part))).boxed().toList();
+            List<Integer> present = IntStream.range(0, results.size())
+                    .filter(record -> records.path(record).hasNonNull(name(part)))
+                    .boxed()
+                    .toList();
             if (present.isEmpty()) {
                 continue;
             }
-            List<Writing> written = serialize(topic, part, request, present.stream().map(record -> records.path(record).path(name(part)).asText()).toList(), recentRecords);
+            List<Writing> written = serialize(
+                    topic,
+                    part,
+                    request,
+                    present.stream()
+                            .map(record -> records.path(record).path(name(part)).asText())
+                            .toList(),
+                    recentRecords);
             for (int i = 0; i < written.size(); i++) {
                 ObjectNode response = results.get(present.get(i));
                 if (written.get(i).content() == null) {

@@ -53,10 +53,14 @@ final class Disks {
 
     private Usage describe() throws InterruptedException {
         Admin admin = clients.admin();
-        List<Integer> nodes = KafkaClients.await(admin.describeCluster().nodes()).stream().map(Node::id).sorted().toList();
+        List<Integer> nodes = KafkaClients.await(admin.describeCluster().nodes()).stream()
+                .map(Node::id)
+                .sorted()
+                .toList();
         List<Disk> disks = new ArrayList<>();
         Map<String, Long> topics = new HashMap<>();
-        Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> responses = admin.describeLogDirs(nodes, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
+        Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> responses = admin.describeLogDirs(
+                        nodes, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
                 .descriptions();
         boolean isComplete = true;
         for (int node : nodes) {
@@ -64,11 +68,18 @@ final class Disks {
                 isComplete = false;
                 continue;
             }
-            for (Map.Entry<String, LogDirDescription> directory : KafkaClients.await(responses.get(node)).entrySet()) {
+            for (Map.Entry<String, LogDirDescription> directory :
+                    KafkaClients.await(responses.get(node)).entrySet()) {
                 LogDirDescription description = directory.getValue();
-                disks.add(new Disk(node, directory.getKey(), description.totalBytes().orElse(-1), description.usableBytes().orElse(-1),
+                disks.add(new Disk(
+                        node,
+                        directory.getKey(),
+                        description.totalBytes().orElse(-1),
+                        description.usableBytes().orElse(-1),
                         description.error() == null ? "" : description.error().getMessage()));
-                description.replicaInfos().forEach((partition, replica) -> topics.merge(partition.topic(), replica.size(), Long::sum));
+                description
+                        .replicaInfos()
+                        .forEach((partition, replica) -> topics.merge(partition.topic(), replica.size(), Long::sum));
             }
         }
         return new Usage(disks, topics, isComplete);
@@ -86,7 +97,12 @@ final class Disks {
 
     void write(ArrayNode array) throws InterruptedException {
         for (Disk disk : usage().disks()) {
-            array.addObject().put("node", disk.node()).put("path", disk.path()).put("total", disk.total()).put("free", disk.free()).put("error", disk.error());
+            array.addObject()
+                    .put("node", disk.node())
+                    .put("path", disk.path())
+                    .put("total", disk.total())
+                    .put("free", disk.free())
+                    .put("error", disk.error());
         }
     }
 }

@@ -15,7 +15,8 @@ final class Fields {
     static void rejectUnknown(JsonNode object, String... known) {
         for (var field : object.properties()) {
             if (!List.of(known).contains(field.getKey())) {
-                throw new HttpError(422, "unknown field " + field.getKey() + "; the fields are " + String.join(", ", known));
+                throw new HttpError(
+                        422, "unknown field " + field.getKey() + "; the fields are " + String.join(", ", known));
             }
         }
     }

@@ -36,12 +36,16 @@ final class GroupReset {
     ObjectNode apply(String group, ObjectNode request) throws InterruptedException {
         Admin admin = clients.admin();
         List<TopicPartition> partitions = new ArrayList<>();
-        for (TopicDescription topic : KafkaClients.await(admin.describeTopics(topics(request)).allTopicNames()).values()) {
-            topic.partitions().forEach(partition -> partitions.add(new TopicPartition(topic.name(), partition.partition())));
+        for (TopicDescription topic : KafkaClients.await(
+                        admin.describeTopics(topics(request)).allTopicNames())
+                .values()) {
+            topic.partitions()
+                    .forEach(partition -> partitions.add(new TopicPartition(topic.name(), partition.partition())));
         }
         partitions.sort(Groups::order);
         Map<TopicPartition, Long> targets = targets(admin, partitions, request);
-        Map<TopicPartition, OffsetAndMetadata> before = KafkaClients.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+        Map<TopicPartition, OffsetAndMetadata> before =
+                KafkaClients.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
         if (!request.path("preview").asBoolean()) {
             Map<TopicPartition, OffsetAndMetadata> offsets = targets.entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, target -> new OffsetAndMetadata(target.getValue())));
@@ -51,8 +55,14 @@ final class GroupReset {
         ArrayNode changes = response.putArray("changes");
         for (TopicPartition partition : partitions) {
             if (targets.containsKey(partition)) {
-                ObjectNode change = changes.addObject().put("topic", partition.topic()).put("partition", partition.partition());
-                change.put("from", before.get(partition) == null ? null : before.get(partition).offset()).put("to", targets.get(partition));
+                ObjectNode change =
+                        changes.addObject().put("topic", partition.topic()).put("partition", partition.partition());
+                change.put(
+                                "from",
+                                before.get(partition) == null
+                                        ? null
+                                        : before.get(partition).offset())
+                        .put("to", targets.get(partition));
             }
         }
         return response;
@@ -70,7 +80,8 @@ final class GroupReset {
         return topics;
     }
 
-    private static Map<TopicPartition, Long> targets(Admin admin, List<TopicPartition> partitions, ObjectNode request) throws InterruptedException {
+    private static Map<TopicPartition, Long> targets(Admin admin, List<TopicPartition> partitions, ObjectNode request)
+            throws InterruptedException {
         Map<TopicPartition, Long> latest = Topics.offsets(admin, partitions, OffsetSpec.latest());
         return switch (Json.text(request, "to")) {
             case "earliest" -> Topics.offsets(admin, partitions, OffsetSpec.earliest());
@@ -79,11 +90,13 @@ final class GroupReset {
                 long offset = Json.number(request, "value");
                 Map<TopicPartition, Long> earliest = Topics.offsets(admin, partitions, OffsetSpec.earliest());
                 Map<TopicPartition, Long> clamped = new HashMap<>();
-                latest.forEach((partition, end) -> clamped.put(partition, Math.clamp(offset, earliest.getOrDefault(partition, 0L), end)));
+                latest.forEach((partition, end) ->
+                        clamped.put(partition, Math.clamp(offset, earliest.getOrDefault(partition, 0L), end)));
                 yield clamped;
             }
             case "time" -> {
-                Map<TopicPartition, Long> found = Topics.offsets(admin, partitions, OffsetSpec.forTimestamp(Json.number(request, "value")));
+                Map<TopicPartition, Long> found =
+                        Topics.offsets(admin, partitions, OffsetSpec.forTimestamp(Json.number(request, "value")));
                 // A partition with no record at or after that time is reset to its end offset.
                 found.replaceAll((partition, offset) -> offset < 0 ? latest.getOrDefault(partition, 0L) : offset);
                 yield found;

@@ -41,26 +41,52 @@ final class Groups {
     ObjectNode list() throws InterruptedException {
         Admin admin = clients.admin();
         ListGroupsResult listing = admin.listGroups();
-        List<GroupListing> listed = KafkaClients.await(listing.valid()).stream().sorted(Comparator.comparing(GroupListing::groupId)).toList();
+        List<GroupListing> listed = KafkaClients.await(listing.valid()).stream()
+                .sorted(Comparator.comparing(GroupListing::groupId))
+                .toList();
         Map<TopicPartition, Long> endOffsets = topics.snapshot().endOffsets();
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = committed(admin,
-                listed.stream().filter(group -> !group.protocol().equals("share")).map(GroupListing::groupId).toList());
-        Map<String, ConsumerGroupDescription> described = describe(admin, listed.stream().filter(Groups::isConsumerGroup).map(GroupListing::groupId).toList());
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = committed(
+                admin,
+                listed.stream()
+                        .filter(group -> !group.protocol().equals("share"))
+                        .map(GroupListing::groupId)
+                        .toList());
+        Map<String, ConsumerGroupDescription> described = describe(
+                admin,
+                listed.stream()
+                        .filter(Groups::isConsumerGroup)
+                        .map(GroupListing::groupId)
+                        .toList());
         ObjectNode response = Json.object();
         ArrayNode problems = response.putArray("problems");
-        KafkaClients.await(listing.errors()).forEach(error -> problems.add("A broker did not list its groups: " + error.getMessage()));
+        KafkaClients.await(listing.errors())
+                .forEach(error -> problems.add("A broker did not list its groups: " + error.getMessage()));
         ArrayNode groups = response.putArray("groups");
         for (GroupListing group : listed) {
             Map<String, Long> lags = lags(committed.getOrDefault(group.groupId(), Map.of()), endOffsets);
             ConsumerGroupDescription description = described.get(group.groupId());
-            ObjectNode json = summary(groups.addObject(), group).put("members", description == null ? null : Integer.valueOf(description.members().size()))
-                    .put("lag", lags.isEmpty() ? null : Long.valueOf(lags.values().stream().mapToLong(Long::longValue).sum()));
+            ObjectNode json = summary(groups.addObject(), group)
+                    .put(
+                            "members",
+                            description == null
+                                    ? null
+                                    : Integer.valueOf(description.members().size()))
+                    .put(
+                            "lag",
+                            lags.isEmpty()
+                                    ? null
+                                    : Long.valueOf(lags.values().stream()
+                                            .mapToLong(Long::longValue)
+                                            .sum()));
             ObjectNode byTopic = json.putObject("topics");
             lags.forEach(byTopic::put);
             if (description != null) {
                 // Include the topics that are assigned but have no committed offset yet.
-                description.members().stream().flatMap(member -> member.assignment().topicPartitions().stream()).map(TopicPartition::topic)
-                        .filter(topic -> !lags.containsKey(topic)).forEach(byTopic::putNull);
+                description.members().stream()
+                        .flatMap(member -> member.assignment().topicPartitions().stream())
+                        .map(TopicPartition::topic)
+                        .filter(topic -> !lags.containsKey(topic))
+                        .forEach(byTopic::putNull);
             }
         }
         return response;
@@ -71,11 +97,14 @@ final class Groups {
     }
 
     private static ObjectNode summary(ObjectNode into, GroupListing group) {
-        return into.put("id", group.groupId()).put("type", group.type().map(Object::toString).orElse("")).put("protocol", group.protocol())
+        return into.put("id", group.groupId())
+                .put("type", group.type().map(Object::toString).orElse(""))
+                .put("protocol", group.protocol())
                 .put("state", group.groupState().map(Object::toString).orElse(""));
     }
 
-    private static Map<String, Long> lags(Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, Long> endOffsets) {
+    private static Map<String, Long> lags(
+            Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, Long> endOffsets) {
         Map<String, Long> lags = new TreeMap<>();
         committed.forEach((partition, offset) -> {
             if (offset != null && endOffsets.containsKey(partition)) {
@@ -86,7 +115,8 @@ final class Groups {
     }
 
     /** Omits the groups that cannot be described. */
-    private static Map<String, ConsumerGroupDescription> describe(Admin admin, List<String> groups) throws InterruptedException {
+    private static Map<String, ConsumerGroupDescription> describe(Admin admin, List<String> groups)
+            throws InterruptedException {
         Map<String, ConsumerGroupDescription> described = new HashMap<>();
         for (var group : admin.describeConsumerGroups(groups).describedGroups().entrySet()) {
             try {
@@ -104,11 +134,13 @@ final class Groups {
     }
 
     /** Omits the groups whose offsets cannot be read. */
-    private static Map<String, Map<TopicPartition, OffsetAndMetadata>> committed(Admin admin, Collection<String> groups) throws InterruptedException {
+    private static Map<String, Map<TopicPartition, OffsetAndMetadata>> committed(Admin admin, Collection<String> groups)
+            throws InterruptedException {
         if (groups.isEmpty()) {
             return Map.of();
         }
-        ListConsumerGroupOffsetsResult response = admin.listConsumerGroupOffsets(groups.stream().distinct()
+        ListConsumerGroupOffsetsResult response = admin.listConsumerGroupOffsets(groups.stream()
+                .distinct()
                 .collect(Collectors.toMap(group -> group, _ -> new ListConsumerGroupOffsetsSpec())));
         Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new HashMap<>();
         for (String group : groups) {
@@ -126,12 +158,19 @@ final class Groups {
         ObjectNode response = Json.object();
         Map<TopicPartition, String> owners = new HashMap<>();
         try {
-            ConsumerGroupDescription group = KafkaClients.await(admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
-            response.put("id", id).put("type", group.type().toString()).put("protocol", "consumer").put("state", group.groupState().toString())
+            ConsumerGroupDescription group = KafkaClients.await(
+                    admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
+            response.put("id", id)
+                    .put("type", group.type().toString())
+                    .put("protocol", "consumer")
+                    .put("state", group.groupState().toString())
                     .put("assignor", group.partitionAssignor());
             ArrayNode members = response.putArray("members");
             group.members().forEach(member -> {
-                members.addObject().put("id", member.consumerId()).put("client", member.clientId()).put("host", member.host())
+                members.addObject()
+                        .put("id", member.consumerId())
+                        .put("client", member.clientId())
+                        .put("host", member.host())
                         .put("partitions", member.assignment().topicPartitions().size());
                 member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member.clientId()));
             });
@@ -139,18 +178,30 @@ final class Groups {
             throw e;
         } catch (RuntimeException _) {
             // It is not a consumer group, or has an assignment that the client cannot parse.
-            summary(response, KafkaClients.await(admin.listGroups().valid()).stream().filter(group -> group.groupId().equals(id)).findFirst()
-                    .orElseThrow(() -> new HttpError(404, "group " + id + " does not exist"))).putNull("members");
+            summary(
+                            response,
+                            KafkaClients.await(admin.listGroups().valid()).stream()
+                                    .filter(group -> group.groupId().equals(id))
+                                    .findFirst()
+                                    .orElseThrow(() -> new HttpError(404, "group " + id + " does not exist")))
+                    .putNull("members");
         }
-        Map<TopicPartition, OffsetAndMetadata> committed = committed(admin, List.of(id)).getOrDefault(id, Map.of());
-        Topics.Snapshot snapshot = topics.snapshot(committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                committed(admin, List.of(id)).getOrDefault(id, Map.of());
+        Topics.Snapshot snapshot = topics.snapshot(
+                committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(committed);
         owners.keySet().forEach(partition -> all.putIfAbsent(partition, null));
         ArrayNode partitions = response.putArray("partitions");
         all.entrySet().stream().sorted((a, b) -> order(a.getKey(), b.getKey())).forEach(entry -> {
             TopicPartition partition = entry.getKey();
-            ObjectNode json = partitions.addObject().put("topic", partition.topic()).put("partition", partition.partition())
-                    .put("member", owners.getOrDefault(partition, "")).put("begin", snapshot.startOffsets().get(partition)).put("end", snapshot.endOffsets().get(partition));
+            ObjectNode json = partitions
+                    .addObject()
+                    .put("topic", partition.topic())
+                    .put("partition", partition.partition())
+                    .put("member", owners.getOrDefault(partition, ""))
+                    .put("begin", snapshot.startOffsets().get(partition))
+                    .put("end", snapshot.endOffsets().get(partition));
             if (entry.getValue() != null) {
                 json.put("offset", entry.getValue().offset());
             }

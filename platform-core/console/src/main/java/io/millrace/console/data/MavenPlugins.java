@@ -44,7 +44,8 @@ final class MavenPlugins {
         String text = Json.text(request, "coordinates").strip();
         var coordinates = COORDINATES.matcher(text);
         if (!coordinates.matches()) {
-            throw new HttpError(422, "'" + text + "' is not GROUP:ARTIFACT:VERSION, such as org.apache.kafka:connect-file:4.3.1");
+            throw new HttpError(
+                    422, "'" + text + "' is not GROUP:ARTIFACT:VERSION, such as org.apache.kafka:connect-file:4.3.1");
         }
         ServiceReference<PluginManager> reference = context.getServiceReference(PluginManager.class);
         if (reference == null) {
@@ -55,8 +56,14 @@ final class MavenPlugins {
         Path directory = Files.createTempDirectory(workDirectory, "maven");
         try {
             Path plugin = fetch(coordinates.group(1), directory);
-            PluginManager.PluginInfo installed = request.hasNonNull("name") ? manager.update(Json.text(request, "name"), Delivery.of(plugin)) : manager.install(Delivery.of(plugin));
-            return Json.object().put("name", installed.name()).put("version", installed.version()).put("state", installed.state().name()).put("detail", installed.detail());
+            PluginManager.PluginInfo installed = request.hasNonNull("name")
+                    ? manager.update(Json.text(request, "name"), Delivery.of(plugin))
+                    : manager.install(Delivery.of(plugin));
+            return Json.object()
+                    .put("name", installed.name())
+                    .put("version", installed.version())
+                    .put("state", installed.state().name())
+                    .put("detail", installed.detail());
         } catch (PluginException e) {
             throw new HttpError(400, e.getMessage());
         } finally {
@@ -67,10 +74,12 @@ final class MavenPlugins {
     /** @return the artifact's file, or a directory with the artifact and its dependencies */
     private Path fetch(String coordinates, Path directory) throws IOException {
         List<Path> files;
-        try (URLClassLoader loader = new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader()); var _ = PluginScope.of(loader)) {
+        try (URLClassLoader loader = new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader());
+                var _ = PluginScope.of(loader)) {
             @SuppressWarnings("unchecked")
-            var resolver = (BiFunction<String, Consumer<String>, List<Path>>) loader.loadClass(RESOLVER).getConstructor().newInstance();
-            files = resolver.apply(coordinates, _ -> { });
+            var resolver = (BiFunction<String, Consumer<String>, List<Path>>)
+                    loader.loadClass(RESOLVER).getConstructor().newInstance();
+            files = resolver.apply(coordinates, _ -> {});
         } catch (IllegalArgumentException e) {
             throw new HttpError(400, e.getMessage());
         } catch (ReflectiveOperationException e) {
@@ -79,7 +88,8 @@ final class MavenPlugins {
         if (files.size() == 1) {
             return files.getFirst();
         }
-        Path plugin = Files.createDirectory(directory.resolve(files.getFirst().getFileName().toString().replaceFirst("\\.jar$", "")));
+        Path plugin = Files.createDirectory(
+                directory.resolve(files.getFirst().getFileName().toString().replaceFirst("\\.jar$", "")));
         for (Path file : files) {
             Files.copy(file, plugin.resolve(file.getFileName()));
         }
@@ -89,7 +99,8 @@ final class MavenPlugins {
     private URL[] jars() throws IOException {
         List<URL> jars = new ArrayList<>();
         try (Stream<Path> files = Files.list(library)) {
-            for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).toList()) {
+            for (Path jar :
+                    files.filter(file -> file.toString().endsWith(".jar")).toList()) {
                 jars.add(jar.toUri().toURL());
             }
         }

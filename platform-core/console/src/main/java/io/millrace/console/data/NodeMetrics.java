@@ -28,12 +28,23 @@ final class NodeMetrics {
     ObjectNode snapshot() throws InterruptedException {
         var totals = traffic.totals(Set.of(RECORDS_IN, BYTES_IN, BYTES_OUT));
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        ObjectNode response = Json.object().put("now_ms", System.currentTimeMillis()).put("node", clients.broker().nodeId())
+        ObjectNode response = Json.object()
+                .put("now_ms", System.currentTimeMillis())
+                .put("node", clients.broker().nodeId())
                 .put("external", clients.broker().isForeign())
-                .put("records_in", totals.getOrDefault(RECORDS_IN, 0L)).put("bytes_in", totals.getOrDefault(BYTES_IN, 0L))
-                .put("bytes_out", totals.getOrDefault(BYTES_OUT, 0L)).put("heap_used", heap.getUsed()).put("heap_max", heap.getMax())
+                .put("records_in", totals.getOrDefault(RECORDS_IN, 0L))
+                .put("bytes_in", totals.getOrDefault(BYTES_IN, 0L))
+                .put("bytes_out", totals.getOrDefault(BYTES_OUT, 0L))
+                .put("heap_used", heap.getUsed())
+                .put("heap_max", heap.getMax())
                 .put("processors", Runtime.getRuntime().availableProcessors())
-                .put("cpu_ms", ProcessHandle.current().info().totalCpuDuration().map(time -> time.toMillis()).orElse(0L));
+                .put(
+                        "cpu_ms",
+                        ProcessHandle.current()
+                                .info()
+                                .totalCpuDuration()
+                                .map(time -> time.toMillis())
+                                .orElse(0L));
         disks.write(response.putArray("disks"));
         return response;
     }

@@ -47,14 +47,21 @@ public final class PageData implements HttpResource {
         StoredRecords stored = new StoredRecords(clients, topics);
         Acls acls = new Acls(clients);
         NodeMetrics metrics = new NodeMetrics(clients, traffic, disks);
-        MavenPlugins plugins = new MavenPlugins(context, config.home().resolve("lib/maven"), config.data().resolve("plugins/uploads"));
+        MavenPlugins plugins = new MavenPlugins(
+                context, config.home().resolve("lib/maven"), config.data().resolve("plugins/uploads"));
         routes.on("GET", "/console/data/topics", (_, _) -> Json.response(topics.list()))
                 .on("POST", "/console/data/topics", (call, _) -> Json.response(settings.create(Json.body(call))))
                 .on("GET", TOPIC, (_, path) -> Json.response(topics.get(path.getFirst())))
                 .on("DELETE", TOPIC, (_, path) -> Json.response(settings.delete(path.getFirst())))
-                .on("POST", TOPIC + "/partitions", (call, path) -> Json.response(settings.addPartitions(path.getFirst(), Json.body(call))))
+                .on(
+                        "POST",
+                        TOPIC + "/partitions",
+                        (call, path) -> Json.response(settings.addPartitions(path.getFirst(), Json.body(call))))
                 .on("GET", TOPIC + "/config", (_, path) -> Json.response(settings.describe(path.getFirst())))
-                .on("PUT", TOPIC + "/config", (call, path) -> Json.response(settings.change(path.getFirst(), Json.body(call))))
+                .on(
+                        "PUT",
+                        TOPIC + "/config",
+                        (call, path) -> Json.response(settings.change(path.getFirst(), Json.body(call))))
                 .on("GET", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
                 // POST carries the user's converter settings, which may contain passwords and must not be in a URL.
                 .on("POST", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
@@ -62,15 +69,30 @@ public final class PageData implements HttpResource {
                 .on("GET", RECORD, (_, path) -> Json.response(RecordJson.of(stored.get(path))))
                 .on("GET", RECORD + "/key", (_, path) -> StoredRecords.download(stored.get(path), Part.KEY))
                 .on("GET", RECORD + "/value", (_, path) -> StoredRecords.download(stored.get(path), Part.VALUE))
-                .on("POST", RECORD + "/copies", (call, path) -> Json.response(stored.resend(stored.get(path), Json.body(call))))
-                .on("POST", TOPIC + "/written", (call, path) -> Json.response(records.serializeOne(path.getFirst(), call)))
-                .on("POST", TOPIC + "/writings", (call, path) -> Json.response(records.serializeAll(path.getFirst(), call)))
-                .on("POST", TOPIC + "/readings", (call, path) -> Json.response(converters.read(path.getFirst(), Json.body(call))))
+                .on(
+                        "POST",
+                        RECORD + "/copies",
+                        (call, path) -> Json.response(stored.resend(stored.get(path), Json.body(call))))
+                .on(
+                        "POST",
+                        TOPIC + "/written",
+                        (call, path) -> Json.response(records.serializeOne(path.getFirst(), call)))
+                .on(
+                        "POST",
+                        TOPIC + "/writings",
+                        (call, path) -> Json.response(records.serializeAll(path.getFirst(), call)))
+                .on(
+                        "POST",
+                        TOPIC + "/readings",
+                        (call, path) -> Json.response(converters.read(path.getFirst(), Json.body(call))))
                 .on("GET", "/console/data/converters", (_, _) -> Json.response(converters.names()))
                 .on("GET", "/console/data/groups", (_, _) -> Json.response(groups.list()))
                 .on("GET", GROUP, (_, path) -> Json.response(groups.get(path.getFirst())))
                 .on("DELETE", GROUP, (_, path) -> Json.response(reset.delete(path.getFirst())))
-                .on("POST", GROUP + "/offsets", (call, path) -> Json.response(reset.apply(path.getFirst(), Json.body(call))))
+                .on(
+                        "POST",
+                        GROUP + "/offsets",
+                        (call, path) -> Json.response(reset.apply(path.getFirst(), Json.body(call))))
                 .on("GET", ACLS, (_, _) -> Json.response(acls.all()))
                 .on("POST", ACLS, (call, _) -> Json.response(acls.create(Json.body(call))))
                 .on("DELETE", ACLS, (call, _) -> Json.response(acls.delete(call)))
@@ -99,7 +121,10 @@ public final class PageData implements HttpResource {
     private static int status(ApiException e) {
         return switch (e) {
             case UnknownTopicOrPartitionException _, GroupIdNotFoundException _ -> 404;
-            case GroupNotEmptyException _, UnknownMemberIdException _, TopicExistsException _, SecurityDisabledException _ -> 409;
+            case GroupNotEmptyException _,
+                    UnknownMemberIdException _,
+                    TopicExistsException _,
+                    SecurityDisabledException _ -> 409;
             case AuthorizationException _ -> 403;
             case RetriableException _ -> 503;
             default -> 400;

@@ -43,10 +43,12 @@ final class RecordExport {
             consumer.assign(partitions);
             Map<TopicPartition, Long> startOffsets = consumer.beginningOffsets(partitions);
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
-            Map<TopicPartition, Long> from = query.has("after") ? query.cursor("after", startOffsets, startOffsets, endOffsets)
+            Map<TopicPartition, Long> from = query.has("after")
+                    ? query.cursor("after", startOffsets, startOffsets, endOffsets)
                     : query.starts(consumer, call.parameter("from").orElse("oldest"), startOffsets, endOffsets);
             // A partition that is missing from the cursor is not read.
-            Map<TopicPartition, Long> until = query.has("until") ? query.cursor("until", startOffsets, startOffsets, endOffsets) : endOffsets;
+            Map<TopicPartition, Long> until =
+                    query.has("until") ? query.cursor("until", startOffsets, startOffsets, endOffsets) : endOffsets;
             return chunk(consumer, search, from, until, CHUNK_CHARS, System.nanoTime() + CHUNK_TIME.toNanos());
         });
     }
@@ -55,8 +57,14 @@ final class RecordExport {
      * @param maxChars the chunk ends with the line that reaches this length
      * @param deadline a {@link System#nanoTime} value
      */
-    static ObjectNode chunk(Consumer<byte[], byte[]> consumer, Scan.Selection selection, Map<TopicPartition, Long> from, Map<TopicPartition, Long> until, int maxChars,
-            long deadline) throws InterruptedException {
+    static ObjectNode chunk(
+            Consumer<byte[], byte[]> consumer,
+            Scan.Selection selection,
+            Map<TopicPartition, Long> from,
+            Map<TopicPartition, Long> until,
+            int maxChars,
+            long deadline)
+            throws InterruptedException {
         Map<TopicPartition, Long> next = new HashMap<>(from);
         List<TopicPartition> unread = unread(next, until);
         consumer.assign(unread);
@@ -68,7 +76,9 @@ final class RecordExport {
             for (TopicPartition partition : unread) {
                 long end = until.get(partition);
                 next.put(partition, Math.min(consumer.position(partition), end));
-                for (ConsumerRecord<byte[], byte[]> record : selection.filter(polled.records(partition).stream().filter(candidate -> candidate.offset() < end).toList())) {
+                for (ConsumerRecord<byte[], byte[]> record : selection.filter(polled.records(partition).stream()
+                        .filter(candidate -> candidate.offset() < end)
+                        .toList())) {
                     if (lines.length() >= maxChars) {
                         next.put(partition, record.offset());
                         break;
@@ -82,11 +92,17 @@ final class RecordExport {
             }
             unread = unread(next, until);
         }
-        return Json.object().put("lines", lines.toString()).put("count", count).put("more", !unread.isEmpty()).put("after", RecordQuery.cursor(next))
+        return Json.object()
+                .put("lines", lines.toString())
+                .put("count", count)
+                .put("more", !unread.isEmpty())
+                .put("after", RecordQuery.cursor(next))
                 .put("until", RecordQuery.cursor(until));
     }
 
     private static List<TopicPartition> unread(Map<TopicPartition, Long> next, Map<TopicPartition, Long> until) {
-        return next.keySet().stream().filter(partition -> next.get(partition) < until.get(partition)).toList();
+        return next.keySet().stream()
+                .filter(partition -> next.get(partition) < until.get(partition))
+                .toList();
     }
 }

@@ -35,9 +35,16 @@ final class RecordFilter {
         this.compactKey = JsonText.unescaped(JsonText.compact(key));
         this.keyNumber = number(key);
         this.spansTokens = text.contains("\":");
-        this.texts = text.isEmpty() ? List.of() : Stream.of(text, spansTokens ? JsonText.compact(text) : text)
-                .flatMap(variant -> Stream.of(variant, Normalizer.normalize(variant, Normalizer.Form.NFC), Normalizer.normalize(variant, Normalizer.Form.NFD)))
-                .map(RecordFilter::foldCase).distinct().toList();
+        this.texts = text.isEmpty()
+                ? List.of()
+                : Stream.of(text, spansTokens ? JsonText.compact(text) : text)
+                        .flatMap(variant -> Stream.of(
+                                variant,
+                                Normalizer.normalize(variant, Normalizer.Form.NFC),
+                                Normalizer.normalize(variant, Normalizer.Form.NFD)))
+                        .map(RecordFilter::foldCase)
+                        .distinct()
+                        .toList();
     }
 
     private static Long number(String text) {

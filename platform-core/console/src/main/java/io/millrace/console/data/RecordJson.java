@@ -18,7 +18,10 @@ final class RecordJson {
     private RecordJson() {}
 
     static ObjectNode of(ConsumerRecord<byte[], byte[]> record) {
-        ObjectNode json = Json.object().put("topic", record.topic()).put("partition", record.partition()).put("offset", record.offset())
+        ObjectNode json = Json.object()
+                .put("topic", record.topic())
+                .put("partition", record.partition())
+                .put("offset", record.offset())
                 .put("timestamp", record.timestamp());
         put(json, "key", record.key());
         put(json, "value", record.value());
@@ -31,7 +34,14 @@ final class RecordJson {
 
     private static void put(ObjectNode json, String name, byte[] bytes) {
         try {
-            json.put(name, bytes == null ? null : StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+            json.put(
+                    name,
+                    bytes == null
+                            ? null
+                            : StandardCharsets.UTF_8
+                                    .newDecoder()
+                                    .decode(ByteBuffer.wrap(bytes))
+                                    .toString());
         } catch (CharacterCodingException _) {
             json.put(name + "_base64", bytes);
         }

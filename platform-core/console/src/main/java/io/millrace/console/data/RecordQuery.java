@@ -29,25 +29,38 @@ record RecordQuery(String topic, HttpCall call) {
     static List<TopicPartition> partitions(KafkaClients clients, String topic, long only) throws InterruptedException {
         int count = Topics.describe(clients.admin(), topic).partitions().size();
         if (only >= count) {
-            throw new HttpError(404, "topic " + topic + " has no partition " + only + "; it has " + count + ", numbered from 0");
+            throw new HttpError(
+                    404, "topic " + topic + " has no partition " + only + "; it has " + count + ", numbered from 0");
         }
-        return IntStream.range(0, count).filter(partition -> only < 0 || partition == only).mapToObj(partition -> new TopicPartition(topic, partition)).toList();
+        return IntStream.range(0, count)
+                .filter(partition -> only < 0 || partition == only)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .toList();
     }
 
     /** @param from oldest, offset or time */
-    Map<TopicPartition, Long> starts(Consumer<byte[], byte[]> consumer, String from, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
+    Map<TopicPartition, Long> starts(
+            Consumer<byte[], byte[]> consumer,
+            String from,
+            Map<TopicPartition, Long> startOffsets,
+            Map<TopicPartition, Long> endOffsets) {
         Map<TopicPartition, Long> starts = new HashMap<>();
         switch (from) {
             case "oldest" -> starts.putAll(startOffsets);
             case "offset" -> {
                 long offset = number("value", 0);
-                startOffsets.forEach((partition, begin) -> starts.put(partition, Math.clamp(offset, begin, Math.max(begin, endOffsets.get(partition)))));
+                startOffsets.forEach((partition, begin) ->
+                        starts.put(partition, Math.clamp(offset, begin, Math.max(begin, endOffsets.get(partition)))));
             }
             case "time" -> {
                 Map<TopicPartition, Long> timestamps = new HashMap<>();
                 startOffsets.keySet().forEach(partition -> timestamps.put(partition, Math.max(0, number("value", 0))));
                 Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(timestamps);
-                endOffsets.forEach((partition, end) -> starts.put(partition, found.get(partition) == null ? end : found.get(partition).offset()));
+                endOffsets.forEach((partition, end) -> starts.put(
+                        partition,
+                        found.get(partition) == null
+                                ? end
+                                : found.get(partition).offset()));
             }
             default -> throw new HttpError(422, "from must be newest, oldest, offset or time, not " + from);
         }
@@ -73,7 +86,11 @@ record RecordQuery(String topic, HttpCall call) {
      *
      * @param defaults the offsets of the partitions that are missing from the cursor
      */
-    Map<TopicPartition, Long> cursor(String name, Map<TopicPartition, Long> defaults, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
+    Map<TopicPartition, Long> cursor(
+            String name,
+            Map<TopicPartition, Long> defaults,
+            Map<TopicPartition, Long> startOffsets,
+            Map<TopicPartition, Long> endOffsets) {
         String text = call.parameter(name).orElse("");
         Map<TopicPartition, Long> offsets = new HashMap<>(defaults);
         try {
@@ -84,12 +101,15 @@ record RecordQuery(String topic, HttpCall call) {
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
             throw new HttpError(422, name + " must be PARTITION:OFFSET,..., not '" + text + "'");
         }
-        offsets.replaceAll((partition, offset) -> Math.max(startOffsets.get(partition), Math.min(offset, endOffsets.get(partition))));
+        offsets.replaceAll((partition, offset) ->
+                Math.max(startOffsets.get(partition), Math.min(offset, endOffsets.get(partition))));
         return offsets;
     }
 
     static String cursor(Map<TopicPartition, Long> offsets) {
-        return offsets.entrySet().stream().sorted(Comparator.comparingInt(entry -> entry.getKey().partition()))
-                .map(entry -> entry.getKey().partition() + ":" + entry.getValue()).collect(Collectors.joining(","));
+        return offsets.entrySet().stream()
+                .sorted(Comparator.comparingInt(entry -> entry.getKey().partition()))
+                .map(entry -> entry.getKey().partition() + ":" + entry.getValue())
+                .collect(Collectors.joining(","));
     }
 }

@@ -21,7 +21,8 @@ final class RecordSearch implements Scan.Selection {
     private final Set<Part> converted = EnumSet.allOf(Part.class);
 
     RecordSearch(Converters converters, String topic, HttpCall call, JsonNode chosenConverters) {
-        this.filter = new RecordFilter(call.parameter("key").orElse(""), call.parameter("text").orElse(""));
+        this.filter = new RecordFilter(
+                call.parameter("key").orElse(""), call.parameter("text").orElse(""));
         this.converters = converters;
         this.topic = topic;
         this.chosenConverters = chosenConverters;
@@ -31,7 +32,8 @@ final class RecordSearch implements Scan.Selection {
     }
 
     @Override
-    public List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
+    public List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records)
+            throws InterruptedException {
         if (records.isEmpty() || (!filter.hasKey() && !filter.hasText())) {
             return records;
         }
@@ -40,7 +42,8 @@ final class RecordSearch implements Scan.Selection {
         List<ConsumerRecord<byte[], byte[]>> matching = new ArrayList<>();
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
-            if ((filter.matchesKey(record.key()) || filter.matchesKey(keys[i])) && (hasText(record) || filter.matchesText(keys[i]) || filter.matchesText(values[i]))) {
+            if ((filter.matchesKey(record.key()) || filter.matchesKey(keys[i]))
+                    && (hasText(record) || filter.matchesText(keys[i]) || filter.matchesText(values[i]))) {
                 matching.add(record);
             }
         }
@@ -48,7 +51,9 @@ final class RecordSearch implements Scan.Selection {
     }
 
     private boolean hasText(ConsumerRecord<byte[], byte[]> record) {
-        return filter.matchesText(record.value()) || filter.matchesText(record.key()) || filter.matchesText(record.headers());
+        return filter.matchesText(record.value())
+                || filter.matchesText(record.key())
+                || filter.matchesText(record.headers());
     }
 
     /** Returns the key or value of each record as JSON; null where it was not converted. */

@@ -51,11 +51,14 @@ final class Records {
             consumer.assign(partitions);
             Map<TopicPartition, Long> startOffsets = consumer.beginningOffsets(partitions);
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
-            Scan scan = new Scan(consumer, search, limit, startOffsets, endOffsets, System.nanoTime() + SCAN_TIMEOUT.toNanos());
+            Scan scan = new Scan(
+                    consumer, search, limit, startOffsets, endOffsets, System.nanoTime() + SCAN_TIMEOUT.toNanos());
             String from = call.parameter("from").orElse("newest");
             if (query.has("after")) {
                 // A partition that is missing from the cursor was added later, so all its records are newer.
-                scan.forwards(query.cursor("after", startOffsets, startOffsets, endOffsets), Duration.ofMillis(Math.clamp(query.number("wait", 0), 0, SCAN_TIMEOUT.toMillis())));
+                scan.forwards(
+                        query.cursor("after", startOffsets, startOffsets, endOffsets),
+                        Duration.ofMillis(Math.clamp(query.number("wait", 0), 0, SCAN_TIMEOUT.toMillis())));
             } else if (query.has("before")) {
                 scan.backwards(query.cursor("before", startOffsets, startOffsets, endOffsets));
             } else if (from.equals("newest")) {
@@ -76,7 +79,8 @@ final class Records {
 
     /** Serializes several records for a client. The topic need not exist yet. */
     ObjectNode serializeAll(String topic, HttpCall call) throws Exception {
-        boolean exists = clients.read(consumer -> consumer.partitionsFor(topic) != null && !consumer.partitionsFor(topic).isEmpty());
+        boolean exists = clients.read(consumer -> consumer.partitionsFor(topic) != null
+                && !consumer.partitionsFor(topic).isEmpty());
         return converters.write(topic, Json.body(call), exists ? newest(topic, call) : List.of());
     }
 
@@ -84,30 +88,51 @@ final class Records {
         List<TopicPartition> partitions = new RecordQuery(topic, call).partitions(clients);
         return clients.read(consumer -> {
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
-            Scan scan = new Scan(consumer, Scan.Selection.ALL, SCHEMA_SAMPLE_SIZE, consumer.beginningOffsets(partitions), endOffsets, System.nanoTime() + SCAN_TIMEOUT.toNanos());
+            Scan scan = new Scan(
+                    consumer,
+                    Scan.Selection.ALL,
+                    SCHEMA_SAMPLE_SIZE,
+                    consumer.beginningOffsets(partitions),
+                    endOffsets,
+                    System.nanoTime() + SCAN_TIMEOUT.toNanos());
             scan.backwards(endOffsets);
             return scan.found();
         });
     }
 
-    private ObjectNode toResponse(String topic, ObjectNode selections, Scan scan, int limit) throws InterruptedException {
+    private ObjectNode toResponse(String topic, ObjectNode selections, Scan scan, int limit)
+            throws InterruptedException {
         // A record's detail page shows it untruncated.
-        int maxBytes = limit == 1 ? MAX_RESPONSE_BYTES : Math.clamp(MAX_RESPONSE_BYTES / limit, MIN_FIELD_BYTES, MAX_FIELD_BYTES);
-        ObjectNode response = Json.object().put("searched", scan.searched()).put("older", RecordQuery.cursor(scan.older()))
-                .put("newer", RecordQuery.cursor(scan.newer())).put("more_older", scan.hasOlder()).put("more_newer", scan.hasNewer());
+        int maxBytes = limit == 1
+                ? MAX_RESPONSE_BYTES
+                : Math.clamp(MAX_RESPONSE_BYTES / limit, MIN_FIELD_BYTES, MAX_FIELD_BYTES);
+        ObjectNode response = Json.object()
+                .put("searched", scan.searched())
+                .put("older", RecordQuery.cursor(scan.older()))
+                .put("newer", RecordQuery.cursor(scan.newer()))
+                .put("more_older", scan.hasOlder())
+                .put("more_newer", scan.hasNewer());
         List<ConsumerRecord<byte[], byte[]>> found = scan.found();
         Converters.Column keys = converters.read(topic, Part.KEY, selections, found);
         Converters.Column values = converters.read(topic, Part.VALUE, selections, found);
-        response.putObject("converters").<ObjectNode>set("key", keys.converterInfo()).set("value", values.converterInfo());
+        response.putObject("converters")
+                .<ObjectNode>set("key", keys.converterInfo())
+                .set("value", values.converterInfo());
         ArrayNode records = response.putArray("records");
         for (int i = 0; i < found.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = found.get(i);
-            ObjectNode json = records.addObject().put("partition", record.partition()).put("offset", record.offset()).put("time", record.timestamp());
+            ObjectNode json = records.addObject()
+                    .put("partition", record.partition())
+                    .put("offset", record.offset())
+                    .put("time", record.timestamp());
             put(json, "key", record.key(), keys.of(i), maxBytes);
             put(json, "value", record.value(), values.of(i), maxBytes);
             ArrayNode headers = json.putArray("headers");
             for (Header header : record.headers()) {
-                headers.addObject().put("name", header.key()).put("value", truncate(header.value(), maxBytes)).put("size", header.value() == null ? -1 : header.value().length);
+                headers.addObject()
+                        .put("name", header.key())
+                        .put("value", truncate(header.value(), maxBytes))
+                        .put("size", header.value() == null ? -1 : header.value().length);
             }
         }
         return response;

@@ -26,7 +26,8 @@ final class Scan {
         Selection ALL = records -> records;
 
         /** @return the matching records, in the same order */
-        List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException;
+        List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records)
+                throws InterruptedException;
     }
 
     private final Consumer<byte[], byte[]> consumer;
@@ -36,14 +37,22 @@ final class Scan {
     private final Map<TopicPartition, Long> endOffsets;
     private final long deadline;
     /** The matching records of each partition, in offset order. */
-    private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> matches = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
+    private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> matches =
+            new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
+
     private List<ConsumerRecord<byte[], byte[]>> page = List.of();
     private Map<TopicPartition, Long> low = Map.of();
     private Map<TopicPartition, Long> high = Map.of();
     private long searched;
 
     /** @param deadline a {@link System#nanoTime} value */
-    Scan(Consumer<byte[], byte[]> consumer, Selection selection, int limit, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets, long deadline) {
+    Scan(
+            Consumer<byte[], byte[]> consumer,
+            Selection selection,
+            int limit,
+            Map<TopicPartition, Long> startOffsets,
+            Map<TopicPartition, Long> endOffsets,
+            long deadline) {
         this.consumer = consumer;
         this.selection = selection;
         this.limit = limit;
@@ -60,7 +69,11 @@ final class Scan {
         for (long window = initialWindow(); needsMore() && hasOlder(); window = nextWindow(window)) {
             Map<TopicPartition, Long> lower = new HashMap<>();
             for (Map.Entry<TopicPartition, Long> entry : low.entrySet()) {
-                lower.put(entry.getKey(), Math.max(Math.min(startOffsets.get(entry.getKey()), entry.getValue()), entry.getValue() - window));
+                lower.put(
+                        entry.getKey(),
+                        Math.max(
+                                Math.min(startOffsets.get(entry.getKey()), entry.getValue()),
+                                entry.getValue() - window));
             }
             Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> found = read(lower, low, List::removeFirst);
             if (found == null) {
@@ -70,7 +83,8 @@ final class Scan {
             low = lower;
         }
         page = pick(List::getLast, Comparator.comparingLong(ConsumerRecord::timestamp));
-        matches.forEach((partition, remaining) -> low.merge(partition, remaining.isEmpty() ? 0 : remaining.getLast().offset() + 1, Math::max));
+        matches.forEach((partition, remaining) -> low.merge(
+                partition, remaining.isEmpty() ? 0 : remaining.getLast().offset() + 1, Math::max));
     }
 
     /** Finds the oldest records at or after these offsets. If there are none, waits up to {@code wait} for some. */
@@ -80,7 +94,10 @@ final class Scan {
         for (long window = initialWindow(); needsMore() && hasNewer(); window = nextWindow(window)) {
             Map<TopicPartition, Long> higher = new HashMap<>();
             for (Map.Entry<TopicPartition, Long> entry : high.entrySet()) {
-                higher.put(entry.getKey(), Math.min(Math.max(endOffsets.get(entry.getKey()), entry.getValue()), entry.getValue() + window));
+                higher.put(
+                        entry.getKey(),
+                        Math.min(
+                                Math.max(endOffsets.get(entry.getKey()), entry.getValue()), entry.getValue() + window));
             }
             Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> found = read(high, higher, List::removeLast);
             if (found == null) {
@@ -92,8 +109,15 @@ final class Scan {
         if (searched == 0 && !wait.isZero()) {
             await(wait);
         }
-        page = pick(List::getFirst, Comparator.comparingLong((ConsumerRecord<byte[], byte[]> record) -> record.timestamp()).reversed()).reversed();
-        matches.forEach((partition, remaining) -> high.merge(partition, remaining.isEmpty() ? Long.MAX_VALUE : remaining.getFirst().offset(), Math::min));
+        page = pick(
+                        List::getFirst,
+                        Comparator.comparingLong((ConsumerRecord<byte[], byte[]> record) -> record.timestamp())
+                                .reversed())
+                .reversed();
+        matches.forEach((partition, remaining) -> high.merge(
+                partition,
+                remaining.isEmpty() ? Long.MAX_VALUE : remaining.getFirst().offset(),
+                Math::min));
     }
 
     private long initialWindow() {
@@ -114,9 +138,11 @@ final class Scan {
      *                the next page begins
      * @return null if the deadline passed before the window was read
      */
-    private Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> read(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to, ListEnd surplus)
-            throws InterruptedException {
-        List<TopicPartition> pending = new ArrayList<>(from.keySet().stream().filter(partition -> from.get(partition) < to.get(partition)).toList());
+    private Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> read(
+            Map<TopicPartition, Long> from, Map<TopicPartition, Long> to, ListEnd surplus) throws InterruptedException {
+        List<TopicPartition> pending = new ArrayList<>(from.keySet().stream()
+                .filter(partition -> from.get(partition) < to.get(partition))
+                .toList());
         Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> found = new HashMap<>();
         consumer.assign(pending);
         // A partition that stays assigned stays paused.
@@ -127,7 +153,8 @@ final class Scan {
                 return null;
             }
             for (ConsumerRecord<byte[], byte[]> record : select(consumer.poll(POLL), to)) {
-                List<ConsumerRecord<byte[], byte[]>> records = found.computeIfAbsent(partitionOf(record), _ -> new ArrayList<>());
+                List<ConsumerRecord<byte[], byte[]>> records =
+                        found.computeIfAbsent(partitionOf(record), _ -> new ArrayList<>());
                 records.add(record);
                 if (records.size() > limit + 1) {
                     surplus.of(records);
@@ -147,12 +174,14 @@ final class Scan {
         consumer.assign(high.keySet());
         consumer.resume(high.keySet());
         high.forEach(consumer::seek);
-        select(consumer.poll(wait), Map.of()).forEach(record -> matches.get(partitionOf(record)).add(record));
+        select(consumer.poll(wait), Map.of())
+                .forEach(record -> matches.get(partitionOf(record)).add(record));
         high.replaceAll((partition, _) -> consumer.position(partition));
     }
 
     /** @param to the exclusive end offsets; a partition without one is unbounded */
-    private List<ConsumerRecord<byte[], byte[]>> select(Iterable<ConsumerRecord<byte[], byte[]>> polled, Map<TopicPartition, Long> to) throws InterruptedException {
+    private List<ConsumerRecord<byte[], byte[]>> select(
+            Iterable<ConsumerRecord<byte[], byte[]>> polled, Map<TopicPartition, Long> to) throws InterruptedException {
         List<ConsumerRecord<byte[], byte[]>> within = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : polled) {
             if (record.offset() < to.getOrDefault(partitionOf(record), Long.MAX_VALUE)) {
@@ -175,7 +204,9 @@ final class Scan {
     private List<ConsumerRecord<byte[], byte[]>> pick(ListEnd end, Comparator<ConsumerRecord<byte[], byte[]>> order) {
         List<ConsumerRecord<byte[], byte[]>> picked = new ArrayList<>();
         while (picked.size() < limit) {
-            var next = matches.values().stream().filter(records -> !records.isEmpty()).max((a, b) -> order.compare(end.of(a), end.of(b)));
+            var next = matches.values().stream()
+                    .filter(records -> !records.isEmpty())
+                    .max((a, b) -> order.compare(end.of(a), end.of(b)));
             if (next.isEmpty()) {
                 break;
             }

@@ -38,19 +38,28 @@ final class TopicSettings {
     ObjectNode create(ObjectNode request) throws InterruptedException {
         Fields.rejectUnknown(request, "name", "partitions", "replicas", "config");
         Optional<Integer> partitions = Fields.number(request, "partitions", Integer.MAX_VALUE);
-        Optional<Short> replicas = Fields.number(request, "replicas", Short.MAX_VALUE).map(Integer::shortValue);
+        Optional<Short> replicas =
+                Fields.number(request, "replicas", Short.MAX_VALUE).map(Integer::shortValue);
         Map<String, String> config = new HashMap<>();
-        request.path("config").properties().forEach(setting -> config.put(setting.getKey(), setting.getValue().asText()));
-        KafkaClients.await(clients.admin().createTopics(List.of(new NewTopic(Json.text(request, "name"), partitions, replicas).configs(config))).all());
+        request.path("config")
+                .properties()
+                .forEach(setting ->
+                        config.put(setting.getKey(), setting.getValue().asText()));
+        KafkaClients.await(clients.admin()
+                .createTopics(List.of(new NewTopic(Json.text(request, "name"), partitions, replicas).configs(config)))
+                .all());
         return PageData.done();
     }
 
     /** @param request {@code total} is the new partition count */
     ObjectNode addPartitions(String topic, ObjectNode request) throws InterruptedException {
         Fields.rejectUnknown(request, "total");
-        int total = Fields.number(request, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total is required; it is the new number of partitions"));
+        int total = Fields.number(request, "total", Integer.MAX_VALUE)
+                .orElseThrow(() -> new HttpError(422, "total is required; it is the new number of partitions"));
         topics.requireUserTopic(topic, "get more partitions");
-        KafkaClients.await(clients.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(total))).all());
+        KafkaClients.await(clients.admin()
+                .createPartitions(Map.of(topic, NewPartitions.increaseTo(total)))
+                .all());
         return PageData.done();
     }
 
@@ -64,10 +73,19 @@ final class TopicSettings {
         ConfigResource resource = new ConfigResource(Type.TOPIC, topic);
         ObjectNode response = Json.object();
         ArrayNode settings = response.putArray("settings");
-        KafkaClients.await(clients.admin().describeConfigs(List.of(resource), new DescribeConfigsOptions().includeDocumentation(true)).all()).get(resource).entries()
-                .stream().sorted((a, b) -> a.name().compareTo(b.name())).forEach(entry -> settings.addObject().put("name", entry.name())
-                        .put("value", entry.isSensitive() ? null : entry.value()).put("changed", entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                        .put("fixed", entry.isReadOnly() || isUnsupported(entry)).put("documentation", entry.documentation()));
+        KafkaClients.await(clients.admin()
+                        .describeConfigs(List.of(resource), new DescribeConfigsOptions().includeDocumentation(true))
+                        .all())
+                .get(resource)
+                .entries()
+                .stream()
+                .sorted((a, b) -> a.name().compareTo(b.name()))
+                .forEach(entry -> settings.addObject()
+                        .put("name", entry.name())
+                        .put("value", entry.isSensitive() ? null : entry.value())
+                        .put("changed", entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                        .put("fixed", entry.isReadOnly() || isUnsupported(entry))
+                        .put("documentation", entry.documentation()));
         return response;
     }
 
@@ -79,7 +97,8 @@ final class TopicSettings {
     /** @param changes the new values by setting name; null restores the node's default */
     ObjectNode change(String topic, ObjectNode changes) throws InterruptedException {
         // Setting compact stays allowed, because it repairs an internal topic.
-        if (changes.has(CLEANUP_POLICY_CONFIG) && !changes.path(CLEANUP_POLICY_CONFIG).asText().equals(CLEANUP_POLICY_COMPACT)) {
+        if (changes.has(CLEANUP_POLICY_CONFIG)
+                && !changes.path(CLEANUP_POLICY_CONFIG).asText().equals(CLEANUP_POLICY_COMPACT)) {
             topics.requireUserTopic(topic, "have a cleanup.policy other than compact");
         }
         List<AlterConfigOp> operations = new ArrayList<>();
@@ -88,9 +107,13 @@ final class TopicSettings {
             if (value.isContainerNode()) {
                 throw new HttpError(422, change.getKey() + " must be a string or null");
             }
-            operations.add(new AlterConfigOp(new ConfigEntry(change.getKey(), value.isNull() ? "" : value.asText()), value.isNull() ? OpType.DELETE : OpType.SET));
+            operations.add(new AlterConfigOp(
+                    new ConfigEntry(change.getKey(), value.isNull() ? "" : value.asText()),
+                    value.isNull() ? OpType.DELETE : OpType.SET));
         }
-        KafkaClients.await(clients.admin().incrementalAlterConfigs(Map.of(new ConfigResource(Type.TOPIC, topic), operations)).all());
+        KafkaClients.await(clients.admin()
+                .incrementalAlterConfigs(Map.of(new ConfigResource(Type.TOPIC, topic), operations))
+                .all());
         return PageData.done();
     }
 }

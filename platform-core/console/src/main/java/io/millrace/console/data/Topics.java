@@ -31,7 +31,10 @@ final class Topics {
     private static final long CACHE_TTL_NANOS = 1_000_000_000L;
 
     /** @param endOffsets only for the partitions that have a leader */
-    record Snapshot(Collection<TopicDescription> topics, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {}
+    record Snapshot(
+            Collection<TopicDescription> topics,
+            Map<TopicPartition, Long> startOffsets,
+            Map<TopicPartition, Long> endOffsets) {}
 
     private final KafkaClients clients;
     private final Disks disks;
@@ -71,7 +74,8 @@ final class Topics {
 
     private void refresh() throws InterruptedException {
         Admin admin = clients.admin();
-        Collection<String> names = KafkaClients.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        Collection<String> names = KafkaClients.await(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         List<TopicDescription> found = new ArrayList<>();
         for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
             try {
@@ -90,21 +94,28 @@ final class Topics {
     /** @throws HttpError if the topic does not exist */
     static TopicDescription describe(Admin admin, String name) throws InterruptedException {
         try {
-            return KafkaClients.await(admin.describeTopics(List.of(name)).topicNameValues().get(name));
+            return KafkaClients.await(
+                    admin.describeTopics(List.of(name)).topicNameValues().get(name));
         } catch (UnknownTopicOrPartitionException _) {
             throw new HttpError(404, "topic " + name + " does not exist");
         }
     }
 
     private static Snapshot fetchOffsets(Admin admin, List<TopicDescription> found) throws InterruptedException {
-        List<TopicPartition> online = found.stream().flatMap(topic -> topic.partitions().stream()
-                .filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
-                .map(partition -> new TopicPartition(topic.name(), partition.partition()))).toList();
-        return new Snapshot(found.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(), offsets(admin, online, OffsetSpec.earliest()),
+        List<TopicPartition> online = found.stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.leader() != null
+                                && !partition.leader().isEmpty())
+                        .map(partition -> new TopicPartition(topic.name(), partition.partition())))
+                .toList();
+        return new Snapshot(
+                found.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(),
+                offsets(admin, online, OffsetSpec.earliest()),
                 offsets(admin, online, OffsetSpec.latest()));
     }
 
-    static Map<TopicPartition, Long> offsets(Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec) throws InterruptedException {
+    static Map<TopicPartition, Long> offsets(Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec)
+            throws InterruptedException {
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
         partitions.forEach(partition -> request.put(partition, spec));
         ListOffsetsResult response = admin.listOffsets(request);
@@ -128,7 +139,9 @@ final class Topics {
         Snapshot current = snapshot();
         Map<String, Long> recordsIn = traffic.recordsIn();
         Disks.Usage usage = disks.usage();
-        ObjectNode response = Json.object().put("now_ms", System.currentTimeMillis()).put("cluster", clients.broker().clusterId());
+        ObjectNode response = Json.object()
+                .put("now_ms", System.currentTimeMillis())
+                .put("cluster", clients.broker().clusterId());
         ArrayNode topics = response.putArray("topics");
         for (TopicDescription topic : current.topics()) {
             long begin = 0;
@@ -141,13 +154,24 @@ final class Topics {
                 begin += current.startOffsets().getOrDefault(topicPartition, 0L);
                 end += current.endOffsets().getOrDefault(topicPartition, 0L);
                 underReplicated += partition.isr().size() < partition.replicas().size() ? 1 : 0;
-                hasOffsets &= current.startOffsets().containsKey(topicPartition) && current.endOffsets().containsKey(topicPartition);
+                hasOffsets &= current.startOffsets().containsKey(topicPartition)
+                        && current.endOffsets().containsKey(topicPartition);
                 offline += current.endOffsets().containsKey(topicPartition) ? 0 : 1;
             }
-            topics.addObject().put("name", topic.name()).put("internal", isInternal(topic)).put("partitions", topic.partitions().size())
-                    .put("replicas", topic.partitions().isEmpty() ? 0 : topic.partitions().getFirst().replicas().size())
-                    .put("kept", hasOffsets ? Long.valueOf(end - begin) : null).put("in", recordsIn.getOrDefault(topic.name(), recordsIn.isEmpty() ? end : 0L))
-                    .put("bytes", usage.bytesOf(topic.name())).put("lacking", underReplicated).put("leaderless", offline);
+            topics.addObject()
+                    .put("name", topic.name())
+                    .put("internal", isInternal(topic))
+                    .put("partitions", topic.partitions().size())
+                    .put(
+                            "replicas",
+                            topic.partitions().isEmpty()
+                                    ? 0
+                                    : topic.partitions().getFirst().replicas().size())
+                    .put("kept", hasOffsets ? Long.valueOf(end - begin) : null)
+                    .put("in", recordsIn.getOrDefault(topic.name(), recordsIn.isEmpty() ? end : 0L))
+                    .put("bytes", usage.bytesOf(topic.name()))
+                    .put("lacking", underReplicated)
+                    .put("leaderless", offline);
         }
         return response;
     }
@@ -165,21 +189,32 @@ final class Topics {
      */
     void requireUserTopic(String name, String action) throws InterruptedException {
         if (isInternal(describe(clients.admin(), name))) {
-            throw new HttpError(409, name + " is an internal topic, which holds the state of the platform or of Kafka; it cannot " + action + " here");
+            throw new HttpError(
+                    409,
+                    name + " is an internal topic, which holds the state of the platform or of Kafka; it cannot "
+                            + action + " here");
         }
     }
 
     ObjectNode get(String name) throws InterruptedException {
         Snapshot current = fetchOffsets(clients.admin(), List.of(describe(clients.admin(), name)));
         TopicDescription topic = current.topics().iterator().next();
-        ObjectNode response = Json.object().put("name", name).put("id", topic.topicId().toString()).put("internal", isInternal(topic))
+        ObjectNode response = Json.object()
+                .put("name", name)
+                .put("id", topic.topicId().toString())
+                .put("internal", isInternal(topic))
                 .put("cluster", clients.broker().clusterId());
         ArrayNode partitions = response.putArray("partitions");
         for (TopicPartitionInfo partition : topic.partitions()) {
             TopicPartition topicPartition = new TopicPartition(name, partition.partition());
-            ObjectNode json = partitions.addObject().put("partition", partition.partition())
-                    .put("leader", partition.leader() == null ? -1 : partition.leader().id())
-                    .put("begin", current.startOffsets().getOrDefault(topicPartition, -1L)).put("end", current.endOffsets().getOrDefault(topicPartition, -1L));
+            ObjectNode json = partitions
+                    .addObject()
+                    .put("partition", partition.partition())
+                    .put(
+                            "leader",
+                            partition.leader() == null ? -1 : partition.leader().id())
+                    .put("begin", current.startOffsets().getOrDefault(topicPartition, -1L))
+                    .put("end", current.endOffsets().getOrDefault(topicPartition, -1L));
             partition.replicas().stream().map(Node::id).forEach(json.putArray("replicas")::add);
             partition.isr().stream().map(Node::id).forEach(json.putArray("in_sync")::add);
         }

@@ -20,13 +20,33 @@ import org.osgi.framework.Bundle;
 public final class PageFiles implements HttpResource {
 
     private static final String DIRECTORY = "page/";
-    private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8", "js", "text/javascript; charset=utf-8",
-            "css", "text/css; charset=utf-8", "svg", "image/svg+xml");
+    private static final Map<String, String> TYPES = Map.of(
+            "html",
+            "text/html; charset=utf-8",
+            "js",
+            "text/javascript; charset=utf-8",
+            "css",
+            "text/css; charset=utf-8",
+            "svg",
+            "image/svg+xml");
     private static final Map<String, String> HEADERS = Map.of(
-            "Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+            "Content-Security-Policy",
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
                     + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-            "X-Content-Type-Options", "nosniff", "X-Frame-Options", "DENY", "Referrer-Policy", "no-referrer",
-            "Cross-Origin-Opener-Policy", "same-origin", "Cross-Origin-Resource-Policy", "same-origin", "Cache-Control", "no-cache", "Vary", "Accept, Accept-Encoding");
+            "X-Content-Type-Options",
+            "nosniff",
+            "X-Frame-Options",
+            "DENY",
+            "Referrer-Policy",
+            "no-referrer",
+            "Cross-Origin-Opener-Policy",
+            "same-origin",
+            "Cross-Origin-Resource-Policy",
+            "same-origin",
+            "Cache-Control",
+            "no-cache",
+            "Vary",
+            "Accept, Accept-Encoding");
 
     private final Bundle bundle;
 
@@ -57,7 +77,8 @@ public final class PageFiles implements HttpResource {
             throw new HttpError(404, "no resource at /" + String.join("/", path));
         }
         if (!call.method().equals("GET")) {
-            throw new HttpError(405, "method " + call.method() + " is not allowed at /" + String.join("/", path) + "; use GET");
+            throw new HttpError(
+                    405, "method " + call.method() + " is not allowed at /" + String.join("/", path) + "; use GET");
         }
         byte[] content;
         try (InputStream in = file.openStream()) {

@@ -19,6 +19,7 @@ final class BatchLimits implements AutoCloseable {
 
     /** Kafka's default, assumed if the cluster does not return the setting. */
     private static final int DEFAULT = 1_048_588;
+
     private static final int TIMEOUT_MS = 5_000;
     private static final long SUCCESS_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long FAILURE_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -32,6 +33,7 @@ final class BatchLimits implements AutoCloseable {
 
     /** The platform's own clients, because a user who may write may lack DescribeConfigs. */
     private final KafkaClients clients;
+
     private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 
     BatchLimits(KafkaClients callers) {
@@ -52,10 +54,12 @@ final class BatchLimits implements AutoCloseable {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
             ConfigEntry entry = KafkaClients.await(clients.admin()
-                    .describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS))
-                    .values().get(resource)).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
-            return new Limit(entry == null ? DEFAULT : Integer.parseInt(entry.value()),
-                    System.nanoTime() + SUCCESS_TTL_NANOS);
+                            .describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS))
+                            .values()
+                            .get(resource))
+                    .get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
+            return new Limit(
+                    entry == null ? DEFAULT : Integer.parseInt(entry.value()), System.nanoTime() + SUCCESS_TTL_NANOS);
         } catch (KafkaException | NumberFormatException _) {
             return new Limit(DEFAULT, System.nanoTime() + FAILURE_TTL_NANOS);
         }

@@ -19,7 +19,8 @@ final class ClusterV3 {
     /** @throws ProxyError if the id is not this cluster's */
     void check(String id) {
         if (!id.equals(id())) {
-            throw new ProxyError(ProxyError.NOT_FOUND, "cluster " + id + " does not exist; this cluster's id is " + id());
+            throw new ProxyError(
+                    ProxyError.NOT_FOUND, "cluster " + id + " does not exist; this cluster's id is " + id());
         }
     }
 
@@ -47,9 +48,11 @@ final class ClusterV3 {
 
     /** Builds the URL from the address that the client used for this node. */
     String url(HttpCall call, String... path) {
-        StringBuilder url = new StringBuilder(call.baseUrl()).append("/v3/clusters/").append(id());
+        StringBuilder url =
+                new StringBuilder(call.baseUrl()).append("/v3/clusters/").append(id());
         for (String segment : path) {
-            url.append('/').append(URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20"));
+            url.append('/')
+                    .append(URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20"));
         }
         return url.toString();
     }

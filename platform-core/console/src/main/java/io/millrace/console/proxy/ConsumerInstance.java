@@ -32,6 +32,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
     private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
     /** The partitions with a seek that no read or commit has followed yet. */
     private final Set<TopicPartition> repositioned = new HashSet<>();
+
     private volatile long usedAt = System.nanoTime();
 
     ConsumerInstance(Consumer<byte[], byte[]> consumer, ConsumerSettings settings) {
@@ -74,7 +75,8 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
                 }
                 break;
             }
-            delivered.put(new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
+            delivered.put(
+                    new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
             count++;
         }
         for (int i = 0; i < count; i++) {
@@ -89,7 +91,9 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         try {
             consumer.poll(wait).forEach(buffered::add);
         } catch (IllegalStateException _) {
-            throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer has no subscription or assignment; POST to /subscription or /assignments first");
+            throw new ProxyError(
+                    ProxyError.ILLEGAL_STATE,
+                    "this consumer has no subscription or assignment; POST to /subscription or /assignments first");
         }
     }
 
@@ -104,8 +108,12 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
     synchronized void commit() {
         touch();
         for (TopicPartition partition : repositioned) {
-            long next = buffered.stream().filter(record -> record.partition() == partition.partition() && record.topic().equals(partition.topic()))
-                    .mapToLong(ConsumerRecord::offset).findFirst().orElseGet(() -> consumer.position(partition));
+            long next = buffered.stream()
+                    .filter(record -> record.partition() == partition.partition()
+                            && record.topic().equals(partition.topic()))
+                    .mapToLong(ConsumerRecord::offset)
+                    .findFirst()
+                    .orElseGet(() -> consumer.position(partition));
             uncommitted.put(partition, new OffsetAndMetadata(next));
         }
         repositioned.clear();
@@ -149,7 +157,10 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         try {
             subscription.run();
         } catch (IllegalStateException _) {
-            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics, a pattern and assigned partitions are mutually exclusive; delete this consumer's subscription first");
+            throw new ProxyError(
+                    ProxyError.ILLEGAL_STATE,
+                    "topics, a pattern and assigned partitions are mutually exclusive; delete this consumer's"
+                            + " subscription first");
         }
     }
 
@@ -212,7 +223,11 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         touch();
         for (TopicPartition partition : partitions) {
             if (!consumer.assignment().contains(partition)) {
-                throw new ProxyError(ProxyError.ILLEGAL_STATE, partition + " is not assigned to this consumer; a subscribed consumer gets its assignment with its first request to /records");
+                throw new ProxyError(
+                        ProxyError.ILLEGAL_STATE,
+                        partition
+                                + " is not assigned to this consumer; a subscribed consumer gets its assignment with"
+                                + " its first request to /records");
             }
         }
     }

@@ -33,16 +33,30 @@ final class ConsumerInstances implements AutoCloseable {
 
     /** @return the consumer's name */
     String create(String group, ConsumerSettings request) {
-        Map<String, Object> settings = new HashMap<>(Map.of("group.id", group, "enable.auto.commit", false, "auto.offset.reset", "latest",
-                "isolation.level", "read_committed", "max.poll.interval.ms", (int) IDLE_TIMEOUT.toMillis()));
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "group.id",
+                group,
+                "enable.auto.commit",
+                false,
+                "auto.offset.reset",
+                "latest",
+                "isolation.level",
+                "read_committed",
+                "max.poll.interval.ms",
+                (int) IDLE_TIMEOUT.toMillis()));
         settings.putAll(request.client());
         String name = request.name() == null ? "rest-consumer-" + UUID.randomUUID() : request.name();
         Id id = new Id(group, name);
         if (instances.containsKey(id)) {
-            throw new ProxyError(ProxyError.INSTANCE_EXISTS, "consumer " + name + " already exists in group " + group + "; delete it or choose another name");
+            throw new ProxyError(
+                    ProxyError.INSTANCE_EXISTS,
+                    "consumer " + name + " already exists in group " + group + "; delete it or choose another name");
         }
         if (ALL.stream().mapToInt(caller -> caller.instances.size()).sum() >= MAX_CONSUMERS) {
-            throw new ProxyError(50301, "this node has reached its limit of " + MAX_CONSUMERS + " REST proxy consumers; delete unused ones, or use another node");
+            throw new ProxyError(
+                    50301,
+                    "this node has reached its limit of " + MAX_CONSUMERS
+                            + " REST proxy consumers; delete unused ones, or use another node");
         }
         ConsumerInstance instance = new ConsumerInstance(consumer(name, settings), request);
         if (instances.putIfAbsent(id, instance) != null) {
@@ -64,8 +78,11 @@ final class ConsumerInstances implements AutoCloseable {
     ConsumerInstance find(String group, String name) {
         ConsumerInstance instance = instances.get(new Id(group, name));
         if (instance == null) {
-            throw new ProxyError(ProxyError.NO_INSTANCE, "consumer " + name + " of group " + group + " does not exist on this node; it was deleted, it was idle for "
-                    + IDLE_TIMEOUT.toMinutes() + " minutes, or it is on another node");
+            throw new ProxyError(
+                    ProxyError.NO_INSTANCE,
+                    "consumer " + name + " of group " + group
+                            + " does not exist on this node; it was deleted, it was idle for "
+                            + IDLE_TIMEOUT.toMinutes() + " minutes, or it is on another node");
         }
         return instance;
     }

@@ -46,7 +46,11 @@ final class ConsumersV2 {
             return HttpAnswer.empty(204);
         });
         on(routes, "GET", "/records", this::records, "timeout", "max_bytes");
-        withBody(routes, "POST", "/subscription", (instance, call) -> noContent(() -> subscribe(instance, Fields.of(call, "topics", "topic_pattern"))));
+        withBody(
+                routes,
+                "POST",
+                "/subscription",
+                (instance, call) -> noContent(() -> subscribe(instance, Fields.of(call, "topics", "topic_pattern"))));
         on(routes, "GET", "/subscription", (instance, _) -> {
             ObjectNode response = Json.object();
             ArrayNode topics = response.putArray("topics");
@@ -54,30 +58,57 @@ final class ConsumersV2 {
             return Json.response(200, Format.PLAIN, response);
         });
         on(routes, "DELETE", "/subscription", (instance, _) -> noContent(instance::unsubscribe));
-        withBody(routes, "POST", "/assignments", (instance, call) -> noContent(() -> instance.assign(partitions(call))));
+        withBody(
+                routes, "POST", "/assignments", (instance, call) -> noContent(() -> instance.assign(partitions(call))));
         on(routes, "GET", "/assignments", (instance, _) -> {
             ObjectNode response = Json.object();
             ArrayNode partitions = response.putArray("partitions");
-            instance.assignment().forEach(partition -> partitions.addObject().put("topic", partition.topic()).put("partition", partition.partition()));
+            instance.assignment()
+                    .forEach(partition -> partitions
+                            .addObject()
+                            .put("topic", partition.topic())
+                            .put("partition", partition.partition()));
             return Json.response(200, Format.PLAIN, response);
         });
-        withBody(routes, "POST", "/positions", (instance, call) -> noContent(() -> seek(instance, Fields.of(call, "offsets", "partitions", "timestamps"))));
-        withBody(routes, "POST", "/positions/beginning", (instance, call) -> noContent(() -> instance.seekToBeginning(partitions(call))));
-        withBody(routes, "POST", "/positions/end", (instance, call) -> noContent(() -> instance.seekToEnd(partitions(call))));
-        withBody(routes, "POST", "/offsets", (instance, call) -> {
-            // The response always waits for the commit, so that a failure is never hidden.
-            ProxyRoutes.flag(call, "async");
-            commit(instance, Fields.of(call, "offsets", "partitions"));
-            // Clients expect the empty array that Confluent's proxy always returns.
-            return Json.response(200, Format.PLAIN, Json.MAPPER.createArrayNode());
-        }, "async");
+        withBody(
+                routes,
+                "POST",
+                "/positions",
+                (instance, call) ->
+                        noContent(() -> seek(instance, Fields.of(call, "offsets", "partitions", "timestamps"))));
+        withBody(
+                routes,
+                "POST",
+                "/positions/beginning",
+                (instance, call) -> noContent(() -> instance.seekToBeginning(partitions(call))));
+        withBody(
+                routes,
+                "POST",
+                "/positions/end",
+                (instance, call) -> noContent(() -> instance.seekToEnd(partitions(call))));
+        withBody(
+                routes,
+                "POST",
+                "/offsets",
+                (instance, call) -> {
+                    // The response always waits for the commit, so that a failure is never hidden.
+                    ProxyRoutes.flag(call, "async");
+                    commit(instance, Fields.of(call, "offsets", "partitions"));
+                    // Clients expect the empty array that Confluent's proxy always returns.
+                    return Json.response(200, Format.PLAIN, Json.MAPPER.createArrayNode());
+                },
+                "async");
         withBody(routes, "GET", "/offsets", (instance, call) -> {
             ObjectNode response = Json.object();
             ArrayNode offsets = response.putArray("offsets");
-            for (Map.Entry<TopicPartition, OffsetAndMetadata> committed : instance.committed(partitions(call)).entrySet()) {
+            for (Map.Entry<TopicPartition, OffsetAndMetadata> committed :
+                    instance.committed(partitions(call)).entrySet()) {
                 if (committed.getValue() != null) {
-                    offsets.addObject().put("topic", committed.getKey().topic()).put("partition", committed.getKey().partition())
-                            .put("offset", committed.getValue().offset()).put("metadata", committed.getValue().metadata());
+                    offsets.addObject()
+                            .put("topic", committed.getKey().topic())
+                            .put("partition", committed.getKey().partition())
+                            .put("offset", committed.getValue().offset())
+                            .put("metadata", committed.getValue().metadata());
                 }
             }
             return Json.response(200, Format.PLAIN, response);
@@ -88,7 +119,8 @@ final class ConsumersV2 {
         routes.on(method, INSTANCE + path, handler(handler), parameters);
     }
 
-    private void withBody(ProxyRoutes routes, String method, String path, InstanceHandler handler, String... parameters) {
+    private void withBody(
+            ProxyRoutes routes, String method, String path, InstanceHandler handler, String... parameters) {
         routes.withBody(method, INSTANCE + path, handler(handler), parameters);
     }
 
@@ -107,8 +139,14 @@ final class ConsumersV2 {
 
     private HttpAnswer create(HttpCall call, String group) throws IOException {
         String name = instances.create(group, ConsumerSettings.of(RequestParser.single(call.body())));
-        return Json.response(200, Format.PLAIN, Json.object().put("instance_id", name)
-                .put("base_uri", call.baseUrl() + "/consumers/" + encode(group) + "/instances/" + encode(name)));
+        return Json.response(
+                200,
+                Format.PLAIN,
+                Json.object()
+                        .put("instance_id", name)
+                        .put(
+                                "base_uri",
+                                call.baseUrl() + "/consumers/" + encode(group) + "/instances/" + encode(name)));
     }
 
     private static String encode(String segment) {
@@ -119,13 +157,19 @@ final class ConsumersV2 {
         String accepted = call.headers().getOrDefault("accept", "*/*");
         Format format = instance.settings().format();
         if (EMBEDDED_FORMAT.matcher(accepted).find() && !accepted.contains(format.type())) {
-            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "this consumer was created with another format; send the header Accept: " + format.type());
+            throw new ProxyError(
+                    ProxyError.FORMAT_MISMATCH,
+                    "this consumer was created with another format; send the header Accept: " + format.type());
         }
         if (accepted.contains("text/html")) {
-            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "reading advances the consumer, so browser requests are rejected; send the header Accept: " + format.type());
+            throw new ProxyError(
+                    ProxyError.FORMAT_MISMATCH,
+                    "reading advances the consumer, so browser requests are rejected; send the header Accept: "
+                            + format.type());
         }
         ArrayNode response = Json.MAPPER.createArrayNode();
-        long wait = Math.clamp(number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, MAX_WAIT_MS);
+        long wait = Math.clamp(
+                number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, MAX_WAIT_MS);
         long requested = number(call, "max_bytes", 0);
         long maxBytes = requested == 0 ? MAX_RESPONSE_BYTES : Math.min(requested, MAX_RESPONSE_BYTES);
         instance.read(Duration.ofMillis(wait), maxBytes, record -> response.add(toJson(format, record)));
@@ -170,7 +214,9 @@ final class ConsumersV2 {
 
     private static List<TopicPartition> partitions(HttpCall call) throws IOException {
         Fields body = Fields.of(call, "partitions");
-        List<TopicPartition> partitions = body.objects("partitions", "topic", "partition").stream().map(ConsumersV2::partition).toList();
+        List<TopicPartition> partitions = body.objects("partitions", "topic", "partition").stream()
+                .map(ConsumersV2::partition)
+                .toList();
         if (partitions.isEmpty()) {
             throw body.invalid("partitions", "must be a list of objects with topic and partition");
         }
@@ -185,7 +231,10 @@ final class ConsumersV2 {
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
         for (Fields entry : offsets(body)) {
             // The client names the last record that it has processed, and Kafka stores the next one to read.
-            next.put(partition(entry), new OffsetAndMetadata(entry.number("offset", -1, Long.MAX_VALUE - 1) + 1, entry.scalar("metadata")));
+            next.put(
+                    partition(entry),
+                    new OffsetAndMetadata(
+                            entry.number("offset", -1, Long.MAX_VALUE - 1) + 1, entry.scalar("metadata")));
         }
         instance.commit(next);
     }
@@ -195,16 +244,21 @@ final class ConsumersV2 {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         offsets(body).forEach(entry -> offsets.put(partition(entry), entry.number("offset", 0, Long.MAX_VALUE)));
         Map<TopicPartition, Long> times = new HashMap<>();
-        body.objects("timestamps", "topic", "partition", "timestamp", "metadata").forEach(entry -> times.put(partition(entry), entry.time("timestamp")));
+        body.objects("timestamps", "topic", "partition", "timestamp", "metadata")
+                .forEach(entry -> times.put(partition(entry), entry.time("timestamp")));
         if (offsets.isEmpty() && times.isEmpty()) {
-            throw body.invalid("offsets", "must be a list of objects with topic, partition and offset, unless timestamps is given");
+            throw body.invalid(
+                    "offsets",
+                    "must be a list of objects with topic, partition and offset, unless timestamps is given");
         }
         instance.seek(offsets, times);
     }
 
     /** The list may also be named {@code partitions}. */
     private static List<Fields> offsets(Fields body) {
-        return Stream.of("offsets", "partitions").flatMap(name -> body.objects(name, "topic", "partition", "offset", "metadata").stream()).toList();
+        return Stream.of("offsets", "partitions")
+                .flatMap(name -> body.objects(name, "topic", "partition", "offset", "metadata").stream())
+                .toList();
     }
 
     private static TopicPartition partition(Fields entry) {

@@ -29,13 +29,15 @@ final class Fields {
         this.path = path;
         this.code = code;
         if (!object.isObject()) {
-            throw new ProxyError(code, (path.isEmpty() ? "the request" : path) + " must be a JSON object with "
-                    + fields(known));
+            throw new ProxyError(
+                    code, (path.isEmpty() ? "the request" : path) + " must be a JSON object with " + fields(known));
         }
         object.fieldNames().forEachRemaining(name -> {
             if (!List.of(known).contains(name)) {
-                throw new ProxyError(code, "Unrecognized field " + quoted(name) + (path.isEmpty() ? "" : " in " + path)
-                        + "; this request takes " + fields(known) + (path.isEmpty() ? "" : " there"));
+                throw new ProxyError(
+                        code,
+                        "Unrecognized field " + quoted(name) + (path.isEmpty() ? "" : " in " + path)
+                                + "; this request takes " + fields(known) + (path.isEmpty() ? "" : " there"));
             }
         });
     }
@@ -74,8 +76,10 @@ final class Fields {
     void rejectSchemas(String... names) {
         for (String name : names) {
             if (has(name)) {
-                throw invalid(name, "is not supported: there is no schema registry; serialize the data yourself and"
-                        + " send it as binary");
+                throw invalid(
+                        name,
+                        "is not supported: there is no schema registry; serialize the data yourself and"
+                                + " send it as binary");
             }
         }
     }
@@ -116,8 +120,10 @@ final class Fields {
         } catch (NumberFormatException _) {
             // Rejected below, like a number out of range.
         }
-        throw invalid(name, "must be an integer from " + min + " to " + max + ", not "
-                + (value.isMissingNode() ? "missing" : quoted(value.asText())));
+        throw invalid(
+                name,
+                "must be an integer from " + min + " to " + max + ", not "
+                        + (value.isMissingNode() ? "missing" : quoted(value.asText())));
     }
 
     /** Returns null if the field is absent. */
@@ -138,8 +144,10 @@ final class Fields {
         } catch (DateTimeException | ArithmeticException _) {
             // Rejected below, like a time before 1970.
         }
-        throw invalid(name, "must be a time in 1970 or later, such as 2026-02-05T19:14:42Z, not "
-                + quoted(node(name).textValue()));
+        throw invalid(
+                name,
+                "must be a time in 1970 or later, such as 2026-02-05T19:14:42Z, not "
+                        + quoted(node(name).textValue()));
     }
 
     Fields object(String name, String... known) {
@@ -157,14 +165,17 @@ final class Fields {
 
     List<String> texts(String name) {
         List<JsonNode> elements = elements(name);
-        if (!elements.stream().allMatch(element -> element.isTextual() && !element.textValue().isBlank())) {
+        if (!elements.stream()
+                .allMatch(element -> element.isTextual() && !element.textValue().isBlank())) {
             throw invalid(name, "must be a list of names");
         }
         return elements.stream().map(JsonNode::textValue).toList();
     }
 
     List<Integer> integers(String name) {
-        return elements(name).stream().map(element -> (int) number(name, element, 0, Integer.MAX_VALUE)).toList();
+        return elements(name).stream()
+                .map(element -> (int) number(name, element, 0, Integer.MAX_VALUE))
+                .toList();
     }
 
     private List<JsonNode> elements(String name) {

@@ -18,22 +18,29 @@ import java.util.Locale;
 
 /** The embedded format of keys and values in the v2 API. */
 enum Format {
-
-    BINARY, JSON;
+    BINARY,
+    JSON;
 
     static final String PLAIN = "application/vnd.kafka.v2+json";
 
     /** Selects the format by the request's content type; the default is binary. */
     static Format of(HttpCall call) {
-        String type = call.headers().getOrDefault("content-type", "").split(";")[0].strip().toLowerCase(Locale.ROOT);
+        String type = call.headers()
+                .getOrDefault("content-type", "")
+                .split(";")[0]
+                .strip()
+                .toLowerCase(Locale.ROOT);
         if (type.matches("application/vnd\\.kafka\\.json(\\.v[12])?(\\+json)?")) {
             return JSON;
         }
-        if (type.isEmpty() || type.matches("application/(json|octet-stream|vnd\\.kafka(\\.binary)?(\\.v[12])?(\\+json)?)")) {
+        if (type.isEmpty()
+                || type.matches("application/(json|octet-stream|vnd\\.kafka(\\.binary)?(\\.v[12])?(\\+json)?)")) {
             return BINARY;
         }
-        throw new ProxyError(415, "content type " + type + " is not supported; use application/vnd.kafka.json.v2+json or"
-                + " application/vnd.kafka.binary.v2+json (formats with a schema are not supported)");
+        throw new ProxyError(
+                415,
+                "content type " + type + " is not supported; use application/vnd.kafka.json.v2+json or"
+                        + " application/vnd.kafka.binary.v2+json (formats with a schema are not supported)");
     }
 
     /** @param name the {@code format} field of a request to create a consumer */
@@ -41,7 +48,10 @@ enum Format {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "binary" -> BINARY;
             case "json" -> JSON;
-            default -> throw new ProxyError(ProxyError.INVALID_SETTING, "format must be binary or json, not " + name + "; formats with a schema are not supported");
+            default ->
+                throw new ProxyError(
+                        ProxyError.INVALID_SETTING,
+                        "format must be binary or json, not " + name + "; formats with a schema are not supported");
         };
     }
 
@@ -95,9 +105,16 @@ enum Format {
 
     private static String text(byte[] bytes, String where) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
         } catch (CharacterCodingException e) {
-            throw new ProxyError(ProxyError.INVALID_PAYLOAD, where + " is neither JSON nor text; read it with a consumer of format binary, or skip it with /positions");
+            throw new ProxyError(
+                    ProxyError.INVALID_PAYLOAD,
+                    where
+                            + " is neither JSON nor text; read it with a consumer of format binary, or skip it with"
+                            + " /positions");
         }
     }
 }

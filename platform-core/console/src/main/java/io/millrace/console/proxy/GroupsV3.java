@@ -39,8 +39,14 @@ final class GroupsV3 {
         routes.on("GET", GROUPS, (call, path) -> {
             cluster.check(path.getFirst());
             ObjectNode list = cluster.list("KafkaConsumerGroupList", call, "consumer-groups");
-            List<String> ids = KafkaClients.await(clients.admin().listConsumerGroups().all()).stream().map(group -> group.groupId()).sorted().toList();
-            Map<String, KafkaFuture<ConsumerGroupDescription>> groups = clients.admin().describeConsumerGroups(ids).describedGroups();
+            List<String> ids = KafkaClients.await(
+                            clients.admin().listConsumerGroups().all())
+                    .stream()
+                    .map(group -> group.groupId())
+                    .sorted()
+                    .toList();
+            Map<String, KafkaFuture<ConsumerGroupDescription>> groups =
+                    clients.admin().describeConsumerGroups(ids).describedGroups();
             for (String id : ids) {
                 try {
                     list.withArray("data").add(group(call, KafkaClients.await(groups.get(id))));
@@ -58,22 +64,36 @@ final class GroupsV3 {
         });
         routes.on("GET", "/v3/clusters/*/consumer-groups/*/lags/*/partitions/*", (call, path) -> {
             TopicPartition partition = new TopicPartition(path.get(2), ProxyRoutes.partition(path.get(3)));
-            return Json.response(lags(describe(path)).stream().filter(lag -> lag.topicPartition().equals(partition)).findFirst().map(lag -> lag(call, path.get(1), lag))
-                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has no committed offset for " + partition)));
+            return Json.response(lags(describe(path)).stream()
+                    .filter(lag -> lag.topicPartition().equals(partition))
+                    .findFirst()
+                    .map(lag -> lag(call, path.get(1), lag))
+                    .orElseThrow(() -> new ProxyError(
+                            ProxyError.NOT_FOUND,
+                            "group " + path.get(1) + " has no committed offset for " + partition)));
         });
         routes.on("GET", GROUP + "/lag-summary", (call, path) -> {
             List<Lag> lags = lags(describe(path));
-            Lag max = lags.stream().max(Comparator.comparingLong(Lag::lag))
-                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has no committed offsets yet"));
-            return Json.response(cluster.resource("KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
-                    .put("consumer_group_id", path.get(1)).put("max_lag_consumer_id", max.consumer()).put("max_lag_instance_id", max.instance())
-                    .put("max_lag_client_id", max.client()).put("max_lag_topic_name", max.topicPartition().topic()).put("max_lag_partition_id", max.topicPartition().partition())
-                    .put("max_lag", max.lag()).put("total_lag", lags.stream().mapToLong(Lag::lag).sum()));
+            Lag max = lags.stream()
+                    .max(Comparator.comparingLong(Lag::lag))
+                    .orElseThrow(() -> new ProxyError(
+                            ProxyError.NOT_FOUND, "group " + path.get(1) + " has no committed offsets yet"));
+            return Json.response(cluster.resource(
+                            "KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
+                    .put("consumer_group_id", path.get(1))
+                    .put("max_lag_consumer_id", max.consumer())
+                    .put("max_lag_instance_id", max.instance())
+                    .put("max_lag_client_id", max.client())
+                    .put("max_lag_topic_name", max.topicPartition().topic())
+                    .put("max_lag_partition_id", max.topicPartition().partition())
+                    .put("max_lag", max.lag())
+                    .put("total_lag", lags.stream().mapToLong(Lag::lag).sum()));
         });
     }
 
     /** @param consumer empty if the partition is unassigned, as is {@code client} */
-    private record Lag(TopicPartition topicPartition, long current, long end, String consumer, String instance, String client) {
+    private record Lag(
+            TopicPartition topicPartition, long current, long end, String consumer, String instance, String client) {
 
         long lag() {
             return Math.max(0, end - current);
@@ -83,7 +103,10 @@ final class GroupsV3 {
     private ConsumerGroupDescription describe(List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
         try {
-            ConsumerGroupDescription group = KafkaClients.await(clients.admin().describeConsumerGroups(List.of(path.get(1))).describedGroups().get(path.get(1)));
+            ConsumerGroupDescription group = KafkaClients.await(clients.admin()
+                    .describeConsumerGroups(List.of(path.get(1)))
+                    .describedGroups()
+                    .get(path.get(1)));
             // Before Kafka 4.0, DEAD means that the group does not exist.
             if (group.groupState() == GroupState.DEAD) {
                 throw new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " does not exist");
@@ -95,35 +118,62 @@ final class GroupsV3 {
     }
 
     private ObjectNode lag(HttpCall call, String group, Lag lag) {
-        return cluster.resource("KafkaConsumerLag", call, "consumer-groups", group, "lags", lag.topicPartition().topic(), "partitions", Integer.toString(lag.topicPartition().partition()))
-                .put("consumer_group_id", group).put("topic_name", lag.topicPartition().topic()).put("partition_id", lag.topicPartition().partition())
-                .put("current_offset", lag.current()).put("log_end_offset", lag.end()).put("lag", lag.lag()).put("consumer_id", lag.consumer())
-                .put("instance_id", lag.instance()).put("client_id", lag.client());
+        return cluster.resource(
+                        "KafkaConsumerLag",
+                        call,
+                        "consumer-groups",
+                        group,
+                        "lags",
+                        lag.topicPartition().topic(),
+                        "partitions",
+                        Integer.toString(lag.topicPartition().partition()))
+                .put("consumer_group_id", group)
+                .put("topic_name", lag.topicPartition().topic())
+                .put("partition_id", lag.topicPartition().partition())
+                .put("current_offset", lag.current())
+                .put("log_end_offset", lag.end())
+                .put("lag", lag.lag())
+                .put("consumer_id", lag.consumer())
+                .put("instance_id", lag.instance())
+                .put("client_id", lag.client());
     }
 
     private List<Lag> lags(ConsumerGroupDescription group) throws InterruptedException {
         Admin admin = clients.admin();
-        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(KafkaClients.await(admin.listConsumerGroupOffsets(group.groupId()).partitionsToOffsetAndMetadata()));
+        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(KafkaClients.await(
+                admin.listConsumerGroupOffsets(group.groupId()).partitionsToOffsetAndMetadata()));
         committed.values().removeIf(offset -> offset == null);
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
         committed.keySet().forEach(partition -> request.put(partition, OffsetSpec.latest()));
         var ends = admin.listOffsets(request);
         Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-        group.members().forEach(member -> member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+        group.members()
+                .forEach(member ->
+                        member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
         List<Lag> lags = new ArrayList<>();
-        for (TopicPartition partition : committed.keySet().stream().sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)).toList()) {
+        for (TopicPartition partition : committed.keySet().stream()
+                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
+                .toList()) {
             MemberDescription owner = owners.get(partition);
-            lags.add(new Lag(partition, committed.get(partition).offset(), KafkaClients.await(ends.partitionResult(partition)).offset(),
-                    owner == null ? "" : owner.consumerId(), owner == null ? null : owner.groupInstanceId().orElse(null), owner == null ? "" : owner.clientId()));
+            lags.add(new Lag(
+                    partition,
+                    committed.get(partition).offset(),
+                    KafkaClients.await(ends.partitionResult(partition)).offset(),
+                    owner == null ? "" : owner.consumerId(),
+                    owner == null ? null : owner.groupInstanceId().orElse(null),
+                    owner == null ? "" : owner.clientId()));
         }
         return lags;
     }
 
     private ObjectNode group(HttpCall call, ConsumerGroupDescription group) {
-        ObjectNode json = cluster.resource("KafkaConsumerGroup", call, "consumer-groups", group.groupId()).put("consumer_group_id", group.groupId())
-                .put("is_simple", group.isSimpleConsumerGroup()).put("partition_assignor", group.partitionAssignor())
+        ObjectNode json = cluster.resource("KafkaConsumerGroup", call, "consumer-groups", group.groupId())
+                .put("consumer_group_id", group.groupId())
+                .put("is_simple", group.isSimpleConsumerGroup())
+                .put("partition_assignor", group.partitionAssignor())
                 .put("state", group.groupState().name().toUpperCase(Locale.ROOT));
-        json.putObject("lag_summary").put("related", cluster.url(call, "consumer-groups", group.groupId(), "lag-summary"));
+        json.putObject("lag_summary")
+                .put("related", cluster.url(call, "consumer-groups", group.groupId(), "lag-summary"));
         return json;
     }
 }

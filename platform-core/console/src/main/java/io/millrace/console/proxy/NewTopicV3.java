@@ -15,12 +15,21 @@ record NewTopicV3(NewTopic topic, boolean validateOnly) {
     private static final int DEFAULT = -1;
 
     static NewTopicV3 of(JsonNode body) {
-        Fields request = new Fields(body, "", ProxyError.INVALID, "topic_name", "partitions_count",
-                "replication_factor", ASSIGNMENTS, "configs", "validate_only");
+        Fields request = new Fields(
+                body,
+                "",
+                ProxyError.INVALID,
+                "topic_name",
+                "partitions_count",
+                "replication_factor",
+                ASSIGNMENTS,
+                "configs",
+                "validate_only");
         String name = request.text("topic_name");
         Optional<Integer> partitions = Optional.ofNullable(request.integer("partitions_count", DEFAULT));
         Optional<Short> replicas = request.has("replication_factor")
-                ? Optional.of((short) request.number("replication_factor", DEFAULT, Short.MAX_VALUE)) : Optional.empty();
+                ? Optional.of((short) request.number("replication_factor", DEFAULT, Short.MAX_VALUE))
+                : Optional.empty();
         Map<Integer, List<Integer>> assignments = assignments(request);
         if (!assignments.isEmpty() && (partitions.isPresent() || replicas.isPresent())) {
             throw request.invalid(ASSIGNMENTS, "cannot be combined with partitions_count or replication_factor");
@@ -32,8 +41,8 @@ record NewTopicV3(NewTopic topic, boolean validateOnly) {
             }
             configs.put(config.text("name"), config.scalar("value"));
         }
-        NewTopic topic = assignments.isEmpty() ? new NewTopic(name, partitions, replicas)
-                : new NewTopic(name, assignments);
+        NewTopic topic =
+                assignments.isEmpty() ? new NewTopic(name, partitions, replicas) : new NewTopic(name, assignments);
         return new NewTopicV3(topic.configs(configs), request.flag("validate_only", false));
     }
 
@@ -41,7 +50,10 @@ record NewTopicV3(NewTopic topic, boolean validateOnly) {
     private static Map<Integer, List<Integer>> assignments(Fields request) {
         Map<Integer, List<Integer>> assignments = new HashMap<>();
         if (request.node(ASSIGNMENTS).isObject()) {
-            String[] keys = request.node(ASSIGNMENTS).propertyStream().map(Map.Entry::getKey).toArray(String[]::new);
+            String[] keys = request.node(ASSIGNMENTS)
+                    .propertyStream()
+                    .map(Map.Entry::getKey)
+                    .toArray(String[]::new);
             Fields byPartition = request.object(ASSIGNMENTS, keys);
             for (String key : keys) {
                 if (!key.matches("0|[1-9]\\d{0,8}")) {

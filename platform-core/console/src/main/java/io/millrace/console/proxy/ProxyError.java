@@ -54,7 +54,9 @@ final class ProxyError extends RuntimeException {
 
     /** Maps a Kafka client's exception to the error code that Confluent's proxy uses. */
     static ProxyError of(Throwable thrown) {
-        return thrown instanceof ProxyError error ? error : new ProxyError(codeOf(thrown), String.valueOf(thrown.getMessage()));
+        return thrown instanceof ProxyError error
+                ? error
+                : new ProxyError(codeOf(thrown), String.valueOf(thrown.getMessage()));
     }
 
     private static int codeOf(Throwable thrown) {
@@ -66,11 +68,18 @@ final class ProxyError extends RuntimeException {
             case RecordTooLargeException _ -> 413;
             case SerializationException _ -> INVALID;
             // Covers an invalid topic name, replication factor, record or setting.
-            case InvalidConfigurationException _, TopicExistsException _, InvalidPartitionsException _, InvalidReplicaAssignmentException _,
-                    InvalidRequestException _, PolicyViolationException _, TopicDeletionDisabledException _, InvalidTimestampException _,
+            case InvalidConfigurationException _,
+                    TopicExistsException _,
+                    InvalidPartitionsException _,
+                    InvalidReplicaAssignmentException _,
+                    InvalidRequestException _,
+                    PolicyViolationException _,
+                    TopicDeletionDisabledException _,
+                    InvalidTimestampException _,
                     OffsetMetadataTooLarge _ -> KAFKA_BAD_REQUEST;
             // This is how a producer reports an unknown topic.
-            case TimeoutException _ when String.valueOf(thrown.getMessage()).contains("not present in metadata") -> NO_TOPIC;
+            case TimeoutException _
+            when String.valueOf(thrown.getMessage()).contains("not present in metadata") -> NO_TOPIC;
             case RetriableException _ -> KAFKA_RETRIABLE;
             case KafkaException _ -> KAFKA;
             default -> 500;

@@ -13,10 +13,14 @@ final class ProxyRoutes {
 
     /** Adds a route without a body. */
     void on(String method, String path, Handler handler, String... parameters) {
-        withBody(method, path, (call, variables) -> {
-            Fields.of(call);
-            return handler.handle(call, variables);
-        }, parameters);
+        withBody(
+                method,
+                path,
+                (call, variables) -> {
+                    Fields.of(call);
+                    return handler.handle(call, variables);
+                },
+                parameters);
     }
 
     /** Adds a route whose handler reads the body through {@link Fields}. */
@@ -34,8 +38,10 @@ final class ProxyRoutes {
     private static void checkParameters(HttpCall call, List<String> known) {
         call.query().forEach((name, values) -> {
             if (!known.contains(name)) {
-                throw new ProxyError(ProxyError.BAD_REQUEST, "Unrecognized query parameter " + Fields.quoted(name)
-                        + "; this request takes " + (known.isEmpty() ? "none" : String.join(", ", known)));
+                throw new ProxyError(
+                        ProxyError.BAD_REQUEST,
+                        "Unrecognized query parameter " + Fields.quoted(name) + "; this request takes "
+                                + (known.isEmpty() ? "none" : String.join(", ", known)));
             }
             if (values.size() > 1) {
                 throw new ProxyError(ProxyError.BAD_REQUEST, "the query parameter " + name + " occurs twice");

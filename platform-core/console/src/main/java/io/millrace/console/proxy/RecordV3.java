@@ -15,15 +15,16 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
 
     static final Set<String> PAYLOADS = Set.of("data");
 
-    private static final String[] SCHEMA_FIELDS =
-            {"subject", "subject_name_strategy", "schema_id", "schema_version", "schema"};
+    private static final String[] SCHEMA_FIELDS = {
+        "subject", "subject_name_strategy", "schema_id", "schema_version", "schema"
+    };
 
-    private record Part(String type, byte[] bytes) { }
+    private record Part(String type, byte[] bytes) {}
 
     /** @throws ProxyError naming the invalid field */
     static RecordV3 of(String topic, JsonNode json) {
-        Fields fields = new Fields(json, "", ProxyError.BAD_REQUEST, "partition_id", "headers", "key", "value",
-                "timestamp");
+        Fields fields =
+                new Fields(json, "", ProxyError.BAD_REQUEST, "partition_id", "headers", "key", "value", "timestamp");
         Part key = part(fields, "key");
         Part value = part(fields, "value");
         Integer partition = fields.integer("partition_id", Integer.MIN_VALUE);
@@ -43,20 +44,25 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
         if (!record.has(name)) {
             return new Part(null, null);
         }
-        Fields part = record.object(name, "type", "data", "subject", "subject_name_strategy", "schema_id",
-                "schema_version", "schema");
+        Fields part = record.object(
+                name, "type", "data", "subject", "subject_name_strategy", "schema_id", "schema_version", "schema");
         part.rejectSchemas(SCHEMA_FIELDS);
         if (part.node("data").isMissingNode()) {
             throw part.invalid("data", "is missing; for a " + name + " that is null, send \"data\": null");
         }
         String type = part.has("type") ? part.text("type").toUpperCase(Locale.ROOT) : "JSON";
-        return new Part(type, switch (type) {
-            case "JSON" -> Format.JSON.bytes(part, "data");
-            case "BINARY" -> Format.BINARY.bytes(part, "data");
-            case "STRING" -> string(part);
-            default -> throw part.invalid("type", "must be BINARY, JSON or STRING, not " + Fields.quoted(type)
-                    + "; there is no schema registry");
-        });
+        return new Part(
+                type,
+                switch (type) {
+                    case "JSON" -> Format.JSON.bytes(part, "data");
+                    case "BINARY" -> Format.BINARY.bytes(part, "data");
+                    case "STRING" -> string(part);
+                    default ->
+                        throw part.invalid(
+                                "type",
+                                "must be BINARY, JSON or STRING, not " + Fields.quoted(type)
+                                        + "; there is no schema registry");
+                });
     }
 
     private static byte[] string(Fields part) {

@@ -31,20 +31,32 @@ final class RecordsV2 {
 
     void register(ProxyRoutes routes) {
         routes.withBody("POST", "/topics/*", (call, path) -> produce(call, path.getFirst(), null));
-        routes.withBody("POST", "/topics/*/partitions/*",
+        routes.withBody(
+                "POST",
+                "/topics/*/partitions/*",
                 (call, path) -> produce(call, path.getFirst(), ProxyRoutes.partition(path.get(1))));
     }
 
     /** @param partition the partition in the URL path; null if there is none */
     static List<ProducerRecord<byte[], byte[]>> parse(InputStream body, Format format, String topic, Integer partition)
             throws IOException {
-        Fields request = new Fields(RequestParser.single(body, "key", "value"), "", ProxyError.INVALID, "records",
-                "key_schema", "key_schema_id", "value_schema", "value_schema_id");
+        Fields request = new Fields(
+                RequestParser.single(body, "key", "value"),
+                "",
+                ProxyError.INVALID,
+                "records",
+                "key_schema",
+                "key_schema_id",
+                "value_schema",
+                "value_schema_id");
         request.rejectSchemas("key_schema", "key_schema_id", "value_schema", "value_schema_id");
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
         for (Fields record : request.objects("records", "key", "value", "partition")) {
             Integer recordPartition = record.integer("partition", 0);
-            records.add(new ProducerRecord<>(topic, recordPartition == null ? partition : recordPartition, format.bytes(record, "key"),
+            records.add(new ProducerRecord<>(
+                    topic,
+                    recordPartition == null ? partition : recordPartition,
+                    format.bytes(record, "key"),
                     format.bytes(record, "value")));
         }
         if (records.isEmpty()) {
@@ -72,18 +84,25 @@ final class RecordsV2 {
         for (Future<RecordMetadata> result : sent) {
             try {
                 RecordMetadata written = result.get();
-                offsets.addObject().put("partition", written.partition()).put("offset", written.offset())
-                        .putNull("error_code").putNull("error");
+                offsets.addObject()
+                        .put("partition", written.partition())
+                        .put("offset", written.offset())
+                        .putNull("error_code")
+                        .putNull("error");
             } catch (ExecutionException e) {
                 int code = code(e.getCause());
-                offsets.addObject().putNull("partition").putNull("offset").put("error_code", code)
+                offsets.addObject()
+                        .putNull("partition")
+                        .putNull("offset")
+                        .put("error_code", code)
                         .put("error", e.getCause().getMessage());
                 if (code == ProxyError.UNAUTHENTICATED || code == ProxyError.FORBIDDEN) {
                     status = ProxyError.status(code);
                 }
             }
         }
-        return Json.response(status, Format.PLAIN, response.putNull("key_schema_id").putNull("value_schema_id"));
+        return Json.response(
+                status, Format.PLAIN, response.putNull("key_schema_id").putNull("value_schema_id"));
     }
 
     private static int code(Throwable failure) {

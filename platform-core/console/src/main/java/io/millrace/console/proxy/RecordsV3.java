@@ -47,7 +47,8 @@ final class RecordsV3 {
         routes.withBody("POST", "/v3/clusters/*/topics/*/records", (call, path) -> {
             cluster.check(path.getFirst());
             boolean isChunked = call.headers().containsKey("transfer-encoding");
-            return isChunked && call.body() instanceof DuplexBody duplex ? stream(call, duplex, path.get(1))
+            return isChunked && call.body() instanceof DuplexBody duplex
+                    ? stream(call, duplex, path.get(1))
                     : collect(call, path.get(1));
         });
     }
@@ -79,7 +80,9 @@ final class RecordsV3 {
         }
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
         reports.forEach(report -> lines.writeBytes(ReportStream.line(report.join())));
-        int status = reports.size() == 1 ? ProxyError.status(reports.getFirst().join().path("error_code").asInt()) : 200;
+        int status = reports.size() == 1
+                ? ProxyError.status(reports.getFirst().join().path("error_code").asInt())
+                : 200;
         return new HttpAnswer(status, Map.of("Content-Type", "application/json"), lines.toByteArray());
     }
 
@@ -102,29 +105,35 @@ final class RecordsV3 {
         } catch (HttpError e) {
             fatal = new ProxyError(e.status(), e.getMessage());
         }
-        reports.add(CompletableFuture.completedFuture(failure(new ProxyError(fatal.code(),
-                fatal.getMessage() + "; neither this record nor any after it is written"))));
+        reports.add(CompletableFuture.completedFuture(failure(new ProxyError(
+                fatal.code(), fatal.getMessage() + "; neither this record nor any after it is written"))));
         return false;
     }
 
-    private static CompletableFuture<ObjectNode> send(RequestParser records, TopicWriter writer, String clusterId,
-            String topic) throws IOException, InterruptedException {
+    private static CompletableFuture<ObjectNode> send(
+            RequestParser records, TopicWriter writer, String clusterId, String topic)
+            throws IOException, InterruptedException {
         try {
             RecordV3 parsed = RecordV3.of(topic, records.current());
             // Capture only the types, or the record's bytes would stay in memory as long as its report.
             String keyType = parsed.keyType();
             String valueType = parsed.valueType();
-            return writer.send(parsed.record()).handle((written, thrown) -> thrown != null ? failure(thrown)
-                    : success(clusterId, written, keyType, valueType));
+            return writer.send(parsed.record())
+                    .handle((written, thrown) ->
+                            thrown != null ? failure(thrown) : success(clusterId, written, keyType, valueType));
         } catch (ProxyError e) {
             return CompletableFuture.completedFuture(failure(e));
         }
     }
 
     private static ObjectNode success(String clusterId, RecordMetadata written, String keyType, String valueType) {
-        ObjectNode report = Json.object().put("error_code", 200).put("cluster_id", clusterId)
-                .put("topic_name", written.topic()).put("partition_id", written.partition())
-                .put("offset", written.offset()).put("timestamp", Instant.ofEpochMilli(written.timestamp()).toString());
+        ObjectNode report = Json.object()
+                .put("error_code", 200)
+                .put("cluster_id", clusterId)
+                .put("topic_name", written.topic())
+                .put("partition_id", written.partition())
+                .put("offset", written.offset())
+                .put("timestamp", Instant.ofEpochMilli(written.timestamp()).toString());
         if (keyType != null) {
             report.putObject("key").put("type", keyType).put("size", Math.max(0, written.serializedKeySize()));
         }

@@ -19,6 +19,7 @@ final class ReportStream implements AutoCloseable {
 
     /** Backpressure: reading the request pauses at this many unsent reports. */
     private static final int BACKLOG = 500_000;
+
     private static final CompletableFuture<byte[]> END = CompletableFuture.completedFuture(new byte[0]);
 
     private final BlockingQueue<CompletableFuture<byte[]>> reports = new LinkedBlockingQueue<>(BACKLOG);

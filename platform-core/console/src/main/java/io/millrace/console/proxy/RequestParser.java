@@ -51,7 +51,8 @@ final class RequestParser implements AutoCloseable {
     boolean advance() throws IOException {
         JsonToken token = parser.nextToken();
         while (token == JsonToken.END_ARRAY
-                || token == JsonToken.START_ARRAY && parser.getParsingContext().getParent().inRoot()) {
+                || token == JsonToken.START_ARRAY
+                        && parser.getParsingContext().getParent().inRoot()) {
             token = parser.nextToken();
         }
         return token != null;
@@ -90,8 +91,8 @@ final class RequestParser implements AutoCloseable {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             JsonToken token = parser.nextToken();
-            boolean isCopied = payloads.contains(name) && token != JsonToken.VALUE_STRING
-                    && token != JsonToken.VALUE_NULL;
+            boolean isCopied =
+                    payloads.contains(name) && token != JsonToken.VALUE_STRING && token != JsonToken.VALUE_NULL;
             if (object.replace(name, isCopied ? BinaryNode.valueOf(copy()) : value()) != null) {
                 duplicate = name;
             }

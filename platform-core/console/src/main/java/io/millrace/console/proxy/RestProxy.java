@@ -37,7 +37,9 @@ public final class RestProxy implements HttpResource, AutoCloseable {
             return routes.dispatch(call);
         } catch (ProxyError | KafkaException e) {
             ProxyError error = ProxyError.of(e);
-            return call.path().getFirst().equals("v3") ? error.inVersion3().toResponse("application/json") : error.toResponse(Format.PLAIN);
+            return call.path().getFirst().equals("v3")
+                    ? error.inVersion3().toResponse("application/json")
+                    : error.toResponse(Format.PLAIN);
         }
     }
 

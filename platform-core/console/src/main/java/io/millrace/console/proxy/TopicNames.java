@@ -13,13 +13,18 @@ final class TopicNames {
     /** The query parameter that lists the internal topics instead of the others. */
     static final String INTERNAL = "internal";
 
-    private TopicNames() { }
+    private TopicNames() {}
 
     static List<String> list(KafkaClients clients, HttpCall call) throws InterruptedException {
         boolean wantsInternal = ProxyRoutes.flag(call, INTERNAL);
         Set<String> platform = clients.platformTopics();
-        return KafkaClients.await(clients.admin().listTopics(new ListTopicsOptions().listInternal(true)).listings())
-                .stream().filter(topic -> (topic.isInternal() || platform.contains(topic.name())) == wantsInternal)
-                .map(TopicListing::name).sorted().toList();
+        return KafkaClients.await(clients.admin()
+                        .listTopics(new ListTopicsOptions().listInternal(true))
+                        .listings())
+                .stream()
+                .filter(topic -> (topic.isInternal() || platform.contains(topic.name())) == wantsInternal)
+                .map(TopicListing::name)
+                .sorted()
+                .toList();
     }
 }

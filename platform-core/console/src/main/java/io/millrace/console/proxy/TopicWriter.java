@@ -24,6 +24,7 @@ final class TopicWriter {
 
     /** An upper bound for the batch header plus the record's own fields. */
     private static final int RECORD_OVERHEAD = 128;
+
     private static final int HEADER_OVERHEAD = 10;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RECOUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,6 +36,7 @@ final class TopicWriter {
     private int outstanding;
     /** 0 until the topic has been found. */
     private int partitions;
+
     private long countedAt = System.nanoTime() - RECOUNT_NANOS;
     private KafkaException lookupFailure;
     private long failedAt;
@@ -65,8 +67,9 @@ final class TopicWriter {
             countedAt = System.nanoTime();
         }
         if (partition >= partitions) {
-            throw new ProxyError(ProxyError.NO_PARTITION, "topic " + topic + " has no partition " + partition
-                    + "; it has " + partitions);
+            throw new ProxyError(
+                    ProxyError.NO_PARTITION,
+                    "topic " + topic + " has no partition " + partition + "; it has " + partitions);
         }
     }
 
@@ -94,8 +97,12 @@ final class TopicWriter {
     }
 
     private int describePartitionCount() throws InterruptedException {
-        return KafkaClients.await(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic))
-                .partitions().size();
+        return KafkaClients.await(clients.admin()
+                        .describeTopics(List.of(topic))
+                        .topicNameValues()
+                        .get(topic))
+                .partitions()
+                .size();
     }
 
     CompletableFuture<RecordMetadata> send(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
@@ -141,8 +148,10 @@ final class TopicWriter {
         try {
             return CompletableFuture.completedFuture(clients.sendUnbatched(record));
         } catch (RecordTooLargeException e) {
-            throw new RecordTooLargeException("the record of " + size + " bytes is too large for topic " + topic
-                    + ", whose max.message.bytes is " + limit + " including the batch header; raise that setting", e);
+            throw new RecordTooLargeException(
+                    "the record of " + size + " bytes is too large for topic " + topic + ", whose max.message.bytes is "
+                            + limit + " including the batch header; raise that setting",
+                    e);
         }
     }
 

@@ -27,22 +27,41 @@ final class TopicsV2 {
     }
 
     void register(ProxyRoutes routes) {
-        routes.on("GET", "/topics", (call, _) -> {
-            ArrayNode names = Json.MAPPER.createArrayNode();
-            TopicNames.list(clients, call).forEach(names::add);
-            return Json.response(200, Format.PLAIN, names);
-        }, TopicNames.INTERNAL);
+        routes.on(
+                "GET",
+                "/topics",
+                (call, _) -> {
+                    ArrayNode names = Json.MAPPER.createArrayNode();
+                    TopicNames.list(clients, call).forEach(names::add);
+                    return Json.response(200, Format.PLAIN, names);
+                },
+                TopicNames.INTERNAL);
         routes.on("GET", "/topics/*", (_, path) -> Json.response(200, Format.PLAIN, topic(path.getFirst())));
-        routes.on("GET", "/topics/*/partitions", (_, path) -> Json.response(200, Format.PLAIN, partitions(describe(path.getFirst()))));
-        routes.on("GET", PARTITION, (_, path) -> Json.response(200, Format.PLAIN, partition(path.getFirst(), path.get(1))));
+        routes.on(
+                "GET",
+                "/topics/*/partitions",
+                (_, path) -> Json.response(200, Format.PLAIN, partitions(describe(path.getFirst()))));
+        routes.on(
+                "GET",
+                PARTITION,
+                (_, path) -> Json.response(200, Format.PLAIN, partition(path.getFirst(), path.get(1))));
         routes.on("GET", PARTITION + "/offsets", (_, path) -> {
-            TopicPartition partition = new TopicPartition(path.getFirst(), partition(path.getFirst(), path.get(1)).path("partition").asInt());
-            return Json.response(200, Format.PLAIN, Json.object().put("beginning_offset", offset(partition, OffsetSpec.earliest()))
-                    .put("end_offset", offset(partition, OffsetSpec.latest())));
+            TopicPartition partition = new TopicPartition(
+                    path.getFirst(),
+                    partition(path.getFirst(), path.get(1)).path("partition").asInt());
+            return Json.response(
+                    200,
+                    Format.PLAIN,
+                    Json.object()
+                            .put("beginning_offset", offset(partition, OffsetSpec.earliest()))
+                            .put("end_offset", offset(partition, OffsetSpec.latest())));
         });
         routes.on("GET", "/brokers", (_, _) -> {
             ObjectNode response = Json.object();
-            KafkaClients.await(clients.admin().describeCluster().nodes()).stream().map(Node::id).sorted().forEach(response.withArray("brokers")::add);
+            KafkaClients.await(clients.admin().describeCluster().nodes()).stream()
+                    .map(Node::id)
+                    .sorted()
+                    .forEach(response.withArray("brokers")::add);
             return Json.response(200, Format.PLAIN, response);
         });
     }
@@ -56,11 +75,14 @@ final class TopicsV2 {
     }
 
     private long offset(TopicPartition partition, OffsetSpec spec) throws InterruptedException {
-        return KafkaClients.await(clients.admin().listOffsets(Map.of(partition, spec)).partitionResult(partition)).offset();
+        return KafkaClients.await(
+                        clients.admin().listOffsets(Map.of(partition, spec)).partitionResult(partition))
+                .offset();
     }
 
     private TopicDescription describe(String topic) throws InterruptedException {
-        return KafkaClients.await(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic));
+        return KafkaClients.await(
+                clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic));
     }
 
     private ObjectNode topic(String name) throws InterruptedException {
@@ -68,7 +90,10 @@ final class TopicsV2 {
         TopicDescription topic = describe(name);
         ObjectNode configs = response.putObject("configs");
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        for (ConfigEntry entry : KafkaClients.await(clients.admin().describeConfigs(List.of(resource)).all()).get(resource).entries()) {
+        for (ConfigEntry entry : KafkaClients.await(
+                        clients.admin().describeConfigs(List.of(resource)).all())
+                .get(resource)
+                .entries()) {
             configs.put(entry.name(), entry.value());
         }
         response.set("partitions", partitions(topic));
@@ -79,9 +104,16 @@ final class TopicsV2 {
         ArrayNode partitions = Json.MAPPER.createArrayNode();
         for (TopicPartitionInfo partition : topic.partitions()) {
             int leader = partition.leader() == null ? -1 : partition.leader().id();
-            ArrayNode replicas = partitions.addObject().put("partition", partition.partition()).put("leader", leader).putArray("replicas");
+            ArrayNode replicas = partitions
+                    .addObject()
+                    .put("partition", partition.partition())
+                    .put("leader", leader)
+                    .putArray("replicas");
             for (Node replica : partition.replicas()) {
-                replicas.addObject().put("broker", replica.id()).put("leader", replica.id() == leader).put("in_sync", partition.isr().contains(replica));
+                replicas.addObject()
+                        .put("broker", replica.id())
+                        .put("leader", replica.id() == leader)
+                        .put("in_sync", partition.isr().contains(replica));
             }
         }
         return partitions;

@@ -15,8 +15,10 @@ import java.util.Map;
 /** JSON request and response bodies. Numbers keep all their digits. */
 public final class Json {
 
-    public static final ObjectMapper MAPPER = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+    public static final ObjectMapper MAPPER = new ObjectMapper()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
     private Json() {}
 
@@ -69,7 +71,8 @@ public final class Json {
     public static long number(JsonNode object, String field) {
         JsonNode value = object.path(field);
         if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < 0) {
-            throw new HttpError(422, field + " must be a non-negative integer, not " + (value.isMissingNode() ? "missing" : value));
+            throw new HttpError(
+                    422, field + " must be a non-negative integer, not " + (value.isMissingNode() ? "missing" : value));
         }
         return value.longValue();
     }

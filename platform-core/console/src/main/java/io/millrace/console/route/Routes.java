@@ -60,7 +60,11 @@ public final class Routes {
             }
         }
         String path = "/" + String.join("/", call.path());
-        throw methods.isEmpty() ? new HttpError(404, "no resource at " + path)
-                : new HttpError(405, "method " + call.method() + " is not allowed at " + path + "; use " + String.join(" or ", methods));
+        throw methods.isEmpty()
+                ? new HttpError(404, "no resource at " + path)
+                : new HttpError(
+                        405,
+                        "method " + call.method() + " is not allowed at " + path + "; use "
+                                + String.join(" or ", methods));
     }
 }

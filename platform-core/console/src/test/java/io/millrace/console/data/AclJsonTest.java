@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class AclJsonTest {
 
-    private static final AclBinding ACL = new AclBinding(new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.PREFIXED),
+    private static final AclBinding ACL = new AclBinding(
+            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.PREFIXED),
             new AccessControlEntry("User:CN=ann,O=Shop", "*", AclOperation.DESCRIBE_CONFIGS, AclPermissionType.DENY));
 
     @Test
@@ -31,9 +32,12 @@ class AclJsonTest {
             ObjectNode without = AclJson.of(ACL).without(field);
             assertThatThrownBy(() -> AclJson.parse(without)).hasMessageContaining(field);
         });
-        assertThatThrownBy(() -> AclJson.parse(AclJson.of(ACL).put("operation", "ANY"))).hasMessageContaining("operation must be one of");
-        assertThatThrownBy(() -> AclJson.parse(AclJson.of(ACL).put("pattern_type", "MATCH"))).hasMessageContaining("pattern_type must be one of");
-        assertThatThrownBy(() -> AclJson.parse(AclJson.of(ACL).put("hosts", "a"))).hasMessageContaining("unknown field hosts");
+        assertThatThrownBy(() -> AclJson.parse(AclJson.of(ACL).put("operation", "ANY")))
+                .hasMessageContaining("operation must be one of");
+        assertThatThrownBy(() -> AclJson.parse(AclJson.of(ACL).put("pattern_type", "MATCH")))
+                .hasMessageContaining("pattern_type must be one of");
+        assertThatThrownBy(() -> AclJson.parse(AclJson.of(ACL).put("hosts", "a")))
+                .hasMessageContaining("unknown field hosts");
     }
 
     @Test
@@ -43,6 +47,9 @@ class AclJsonTest {
             assertThatThrownBy(() -> AclJson.parseNew(json)).hasMessageContaining("no topic can match");
             assertThat(AclJson.parse(json).pattern().name()).isEqualTo(name);
         }
-        assertThat(AclJson.parseNew(AclJson.of(ACL).put("resource_name", "*").put("pattern_type", "LITERAL")).pattern().name()).isEqualTo("*");
+        assertThat(AclJson.parseNew(AclJson.of(ACL).put("resource_name", "*").put("pattern_type", "LITERAL"))
+                        .pattern()
+                        .name())
+                .isEqualTo("*");
     }
 }

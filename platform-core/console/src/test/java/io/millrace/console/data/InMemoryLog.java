@@ -15,7 +15,10 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 
 /** An in-memory topic whose consumers return records from the seek position, as a broker does. */
-record InMemoryLog(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
+record InMemoryLog(
+        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records,
+        Map<TopicPartition, Long> startOffsets,
+        Map<TopicPartition, Long> endOffsets) {
 
     static final String TOPIC = "orders";
 
@@ -39,13 +42,25 @@ record InMemoryLog(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> rec
     }
 
     static ConsumerRecord<byte[], byte[]> record(int partition, long offset, long timestamp, String key) {
-        return new ConsumerRecord<>(TOPIC, partition, offset, timestamp, TimestampType.CREATE_TIME, 1, 1, key.getBytes(StandardCharsets.UTF_8), new byte[] {1},
-                new RecordHeaders(), Optional.empty());
+        return new ConsumerRecord<>(
+                TOPIC,
+                partition,
+                offset,
+                timestamp,
+                TimestampType.CREATE_TIME,
+                1,
+                1,
+                key.getBytes(StandardCharsets.UTF_8),
+                new byte[] {1},
+                new RecordHeaders(),
+                Optional.empty());
     }
 
     static Scan.Selection withKey(String key) {
         RecordFilter filter = new RecordFilter(key, "");
-        return polled -> polled.stream().filter(record -> filter.matchesKey(record.key())).toList();
+        return polled -> polled.stream()
+                .filter(record -> filter.matchesKey(record.key()))
+                .toList();
     }
 
     Consumer<byte[], byte[]> consumer() {
@@ -53,7 +68,9 @@ record InMemoryLog(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> rec
             @Override
             public synchronized void seek(TopicPartition partition, long offset) {
                 super.seek(partition, offset);
-                records.get(partition).stream().filter(record -> record.offset() >= offset).forEach(this::addRecord);
+                records.get(partition).stream()
+                        .filter(record -> record.offset() >= offset)
+                        .forEach(this::addRecord);
             }
         };
         consumer.updateBeginningOffsets(startOffsets);

@@ -36,8 +36,16 @@ class RecordExportTest {
         Map<TopicPartition, Long> cursor = new HashMap<>(log.startOffsets());
         JsonNode chunk;
         do {
-            chunk = RecordExport.chunk(log.consumer(), selection, cursor, until, chars, System.nanoTime() + Duration.ofSeconds(30).toNanos());
-            assertThat(chunk.path("lines").asText().length()).as("at most one line over the limit").isLessThan(chars + 200);
+            chunk = RecordExport.chunk(
+                    log.consumer(),
+                    selection,
+                    cursor,
+                    until,
+                    chars,
+                    System.nanoTime() + Duration.ofSeconds(30).toNanos());
+            assertThat(chunk.path("lines").asText().length())
+                    .as("at most one line over the limit")
+                    .isLessThan(chars + 200);
             for (String line : chunk.path("lines").asText().lines().toList()) {
                 lines.add(Json.MAPPER.readTree(line));
             }
@@ -48,18 +56,27 @@ class RecordExportTest {
         } while (chunk.path("more").asBoolean());
 
         for (TopicPartition partition : until.keySet()) {
-            assertThat(lines.stream().filter(line -> line.path("partition").asInt() == partition.partition()).map(line -> line.path("offset").asLong()))
-                    .containsExactlyElementsOf(selection.filter(log.records().get(partition)).stream().map(ConsumerRecord::offset)
-                            .filter(offset -> offset < until.get(partition)).toList());
+            assertThat(lines.stream()
+                            .filter(line -> line.path("partition").asInt() == partition.partition())
+                            .map(line -> line.path("offset").asLong()))
+                    .containsExactlyElementsOf(selection.filter(log.records().get(partition)).stream()
+                            .map(ConsumerRecord::offset)
+                            .filter(offset -> offset < until.get(partition))
+                            .toList());
         }
     }
 
     @Test
     void aLineKeepsBinaryKeysTombstonesAndRepeatedHeaders() {
         ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>("orders", 2, 7, new byte[] {(byte) 0xff, 0}, null);
-        record.headers().add("h", "a\nb".getBytes(StandardCharsets.UTF_8)).add("h", null).add("h", new byte[0]).add("h", new byte[] {(byte) 0xc3});
+        record.headers()
+                .add("h", "a\nb".getBytes(StandardCharsets.UTF_8))
+                .add("h", null)
+                .add("h", new byte[0])
+                .add("h", new byte[] {(byte) 0xc3});
         assertThat(RecordJson.of(record)).hasToString("""
-                {"topic":"orders","partition":2,"offset":7,"timestamp":-1,"key_base64":"/wA=","value":null,"headers":[{"name":"h","value":"a\\nb"},\
-                {"name":"h","value":null},{"name":"h","value":""},{"name":"h","value_base64":"ww=="}]}""");
+            {"topic":"orders","partition":2,"offset":7,"timestamp":-1,"key_base64":"/wA=","value":null,"headers":[{"name":"h","value":"a\\nb"},\
+            {"name":"h","value":null},{"name":"h","value":""},{"name":"h","value_base64":"ww=="}]}\
+            """);
     }
 }

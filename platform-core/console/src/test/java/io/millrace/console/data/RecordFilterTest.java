@@ -32,8 +32,12 @@ class RecordFilterTest {
         assertThat(finds("😀", "\"\\ud83d\\ude00\"")).as("a surrogate pair").isTrue();
         assertThat(finds("https://a/b", "\"https:\\/\\/a\\/b\"")).as("PHP").isTrue();
         assertThat(finds("a<b&c", "\"a\\u003cb\\u0026c\"")).as("Go").isTrue();
-        assertThat(finds("Zürich", "{\"doc\":\"{\\\"city\\\":\\\"Z\\\\u00fcrich\\\"}\"}")).as("JSON in a string").isTrue();
-        assertThat(finds("Z\\u00fcrich", "\"Z\\u00fcrich\"")).as("the escape itself").isTrue();
+        assertThat(finds("Zürich", "{\"doc\":\"{\\\"city\\\":\\\"Z\\\\u00fcrich\\\"}\"}"))
+                .as("JSON in a string")
+                .isTrue();
+        assertThat(finds("Z\\u00fcrich", "\"Z\\u00fcrich\""))
+                .as("the escape itself")
+                .isTrue();
         assertThat(finds("Zurich", "\"Z\\u00fcrich\"")).isFalse();
         assertThat(finds("x", "\\u00 \\uzzzz \\")).as("broken escapes").isFalse();
     }
@@ -61,7 +65,8 @@ class RecordFilterTest {
         assertThat(new RecordFilter("", "4bf9").matchesText(headers)).isTrue();
         assertThat(new RecordFilter("", "traceparent").matchesText(headers)).isTrue();
         assertThat(new RecordFilter("", "null").matchesText(headers)).isFalse();
-        assertThat(new RecordFilter("", "ab").matchesText(new byte[] {0, (byte) 0xe2, 'a', 'b', (byte) 0xff})).isTrue();
+        assertThat(new RecordFilter("", "ab").matchesText(new byte[] {0, (byte) 0xe2, 'a', 'b', (byte) 0xff}))
+                .isTrue();
         assertThat(new RecordFilter("", "ab").matchesText((byte[]) null)).isFalse();
     }
 
@@ -70,10 +75,15 @@ class RecordFilterTest {
         Random random = new Random(Seed.get());
         int[] alphabet = "aZ \"\\/\n\tüß€😀u0:{}".codePoints().toArray();
         for (int round = 0; round < 500; round++) {
-            int[] letters = random.ints(1 + random.nextInt(20), 0, alphabet.length).map(i -> alphabet[i]).toArray();
+            int[] letters = random.ints(1 + random.nextInt(20), 0, alphabet.length)
+                    .map(i -> alphabet[i])
+                    .toArray();
             int from = random.nextInt(letters.length);
             String part = new String(letters, from, 1 + random.nextInt(letters.length - from));
-            String json = Json.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(Map.of("f", new String(letters, 0, letters.length)));
+            String json = Json.MAPPER
+                    .writer()
+                    .with(JsonWriteFeature.ESCAPE_NON_ASCII)
+                    .writeValueAsString(Map.of("f", new String(letters, 0, letters.length)));
             assertThat(finds(part, json)).as("%s in %s", part, json).isTrue();
         }
     }
@@ -95,8 +105,11 @@ class RecordFilterTest {
         assertThat(isKey("c1", "\"c1\"")).isTrue();
         assertThat(isKey("Zürich", "\"Z\\u00fcrich\"")).isTrue();
         assertThat(isKey("{ \"id\": 1 }", "{\"id\":1}")).isTrue();
-        assertThat(new RecordFilter("42", "").matchesKey(new LongSerializer().serialize("", 42L))).isTrue();
-        assertThat(new RecordFilter("-42", "").matchesKey(new IntegerSerializer().serialize("", -42))).isTrue();
-        assertThat(new RecordFilter("4", "").matchesKey(new LongSerializer().serialize("", 42L))).isFalse();
+        assertThat(new RecordFilter("42", "").matchesKey(new LongSerializer().serialize("", 42L)))
+                .isTrue();
+        assertThat(new RecordFilter("-42", "").matchesKey(new IntegerSerializer().serialize("", -42)))
+                .isTrue();
+        assertThat(new RecordFilter("4", "").matchesKey(new LongSerializer().serialize("", 42L)))
+                .isFalse();
     }
 }

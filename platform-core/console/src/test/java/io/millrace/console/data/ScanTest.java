@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class ScanTest {
 
     @RepeatedTest(50)
-    void pagesHaveEveryMatchOnceAndInTheOrderOfItsPartitionWhateverTheTimestamps(RepetitionInfo repetition) throws Exception {
+    void pagesHaveEveryMatchOnceAndInTheOrderOfItsPartitionWhateverTheTimestamps(RepetitionInfo repetition)
+            throws Exception {
         Random random = new Random(Seed.get() * 1000 + repetition.getCurrentRepetition());
         InMemoryLog log = InMemoryLog.random(random);
         int limit = 1 + random.nextInt(60);
@@ -50,16 +51,24 @@ class ScanTest {
         for (var partition : log.records().entrySet()) {
             List<ConsumerRecord<byte[], byte[]>> expected = selection.filter(partition.getValue());
             int number = partition.getKey().partition();
-            assertThat(newestFirst.reversed().stream().filter(record -> record.partition() == number)).containsExactlyElementsOf(expected);
-            assertThat(oldestFirst.stream().filter(record -> record.partition() == number)).containsExactlyElementsOf(expected);
+            assertThat(newestFirst.reversed().stream().filter(record -> record.partition() == number))
+                    .containsExactlyElementsOf(expected);
+            assertThat(oldestFirst.stream().filter(record -> record.partition() == number))
+                    .containsExactlyElementsOf(expected);
         }
     }
 
     @Test
     void oneSearchFindsARecordFarFromTheEnd() throws Exception {
         TopicPartition partition = new TopicPartition(InMemoryLog.TOPIC, 0);
-        InMemoryLog log = new InMemoryLog(Map.of(partition, IntStream.range(0, 1000).mapToObj(i -> InMemoryLog.record(0, i, i, "k" + i)).toList()),
-                Map.of(partition, 0L), Map.of(partition, 1000L));
+        InMemoryLog log = new InMemoryLog(
+                Map.of(
+                        partition,
+                        IntStream.range(0, 1000)
+                                .mapToObj(i -> InMemoryLog.record(0, i, i, "k" + i))
+                                .toList()),
+                Map.of(partition, 0L),
+                Map.of(partition, 1000L));
         Scan scan = scan(log, InMemoryLog.withKey("k3"), 50);
         scan.backwards(log.endOffsets());
         assertThat(scan.found()).extracting(ConsumerRecord::offset).containsExactly(3L);
@@ -69,14 +78,26 @@ class ScanTest {
     void timestampsMergePartitions() throws Exception {
         TopicPartition first = new TopicPartition(InMemoryLog.TOPIC, 0);
         TopicPartition second = new TopicPartition(InMemoryLog.TOPIC, 1);
-        InMemoryLog log = new InMemoryLog(Map.of(first, List.of(InMemoryLog.record(0, 0, 10, ""), InMemoryLog.record(0, 1, 30, "")),
-                second, List.of(InMemoryLog.record(1, 0, 20, ""), InMemoryLog.record(1, 1, 40, ""))), Map.of(first, 0L, second, 0L), Map.of(first, 2L, second, 2L));
+        InMemoryLog log = new InMemoryLog(
+                Map.of(
+                        first,
+                        List.of(InMemoryLog.record(0, 0, 10, ""), InMemoryLog.record(0, 1, 30, "")),
+                        second,
+                        List.of(InMemoryLog.record(1, 0, 20, ""), InMemoryLog.record(1, 1, 40, ""))),
+                Map.of(first, 0L, second, 0L),
+                Map.of(first, 2L, second, 2L));
         Scan scan = scan(log, Scan.Selection.ALL, 50);
         scan.backwards(log.endOffsets());
         assertThat(scan.found()).extracting(ConsumerRecord::timestamp).containsExactly(40L, 30L, 20L, 10L);
     }
 
     private static Scan scan(InMemoryLog log, Scan.Selection selection, int limit) {
-        return new Scan(log.consumer(), selection, limit, log.startOffsets(), log.endOffsets(), System.nanoTime() + Duration.ofSeconds(30).toNanos());
+        return new Scan(
+                log.consumer(),
+                selection,
+                limit,
+                log.startOffsets(),
+                log.endOffsets(),
+                System.nanoTime() + Duration.ofSeconds(30).toNanos());
     }
 }

@@ -25,8 +25,18 @@ import org.junit.jupiter.api.Test;
 @Tag(Suite.SEEDED)
 class RequestsTest {
 
-    private static final List<String> SCALARS = List.of("2500.00", "3.0", "-0.0", "-0", "1e3", "1E+400", "0.10",
-            "123456789012345678901234567890", "true", "\"Zürich \\\"a b\\\"\"", "\"\"");
+    private static final List<String> SCALARS = List.of(
+            "2500.00",
+            "3.0",
+            "-0.0",
+            "-0",
+            "1e3",
+            "1E+400",
+            "0.10",
+            "123456789012345678901234567890",
+            "true",
+            "\"Zürich \\\"a b\\\"\"",
+            "\"\"");
 
     private static InputStream body(String json) {
         return new ByteArrayInputStream(json.getBytes(UTF_8));
@@ -45,8 +55,10 @@ class RequestsTest {
     }
 
     private static void assertRejected(int code, String named, ThrowingCallable request) {
-        assertThatThrownBy(request).hasMessageContaining(named)
-                .isInstanceOfSatisfying(ProxyError.class, error -> assertThat(error.code()).isEqualTo(code));
+        assertThatThrownBy(request)
+                .hasMessageContaining(named)
+                .isInstanceOfSatisfying(
+                        ProxyError.class, error -> assertThat(error.code()).isEqualTo(code));
     }
 
     /** Compact JSON, with a tab wherever whitespace is allowed. */
@@ -68,9 +80,15 @@ class RequestsTest {
         for (int i = 0; i < 500; i++) {
             String sent = value(random, 3);
             byte[] compact = sent.replace("\t", "").getBytes(UTF_8);
-            assertThat(v3("{\"value\": {\"data\": " + sent + "}}").value()).as(sent).isEqualTo(compact);
-            assertThat(v2("{\"records\": [{\"key\": " + sent + "}]}").key()).as(sent).isEqualTo(compact);
-            assertThat(Json.bytes(Format.JSON.read(sent.getBytes(UTF_8), ""))).asString(UTF_8).isEqualTo(sent);
+            assertThat(v3("{\"value\": {\"data\": " + sent + "}}").value())
+                    .as(sent)
+                    .isEqualTo(compact);
+            assertThat(v2("{\"records\": [{\"key\": " + sent + "}]}").key())
+                    .as(sent)
+                    .isEqualTo(compact);
+            assertThat(Json.bytes(Format.JSON.read(sent.getBytes(UTF_8), "")))
+                    .asString(UTF_8)
+                    .isEqualTo(sent);
         }
     }
 
@@ -102,16 +120,27 @@ class RequestsTest {
 
     @Test
     void aMalformedRecordIsRejectedByFieldName() {
-        Map.of("{\"value\": {\"name\": \"x\"}}", "\"name\" in value",
-                "{\"key\": \"k\", \"value\": \"text\"}", "key must be a JSON object",
-                "{\"records\": [{\"value\": 1}]}", "Unrecognized field \"records\"",
-                "{\"value\": {\"type\": \"JSON\"}}", "value.data is missing",
-                "{\"value\": {\"schema_id\": 7, \"data\": 1}}", "value.schema_id is not supported",
-                "{\"value\": {\"type\": \"BINARY\", \"data\": 1234}}", "value.data must be a string in base64",
-                "{\"value\": {\"data\": 1}, \"value\": null}", "\"value\" occurs twice",
-                "{\"headers\": {\"a\": \"YQ==\"}}", "headers must be a list",
-                "{\"partition_id\": 4294967296}", "partition_id",
-                "{\"timestamp\": 1.5}", "timestamp")
+        Map.of(
+                        "{\"value\": {\"name\": \"x\"}}",
+                        "\"name\" in value",
+                        "{\"key\": \"k\", \"value\": \"text\"}",
+                        "key must be a JSON object",
+                        "{\"records\": [{\"value\": 1}]}",
+                        "Unrecognized field \"records\"",
+                        "{\"value\": {\"type\": \"JSON\"}}",
+                        "value.data is missing",
+                        "{\"value\": {\"schema_id\": 7, \"data\": 1}}",
+                        "value.schema_id is not supported",
+                        "{\"value\": {\"type\": \"BINARY\", \"data\": 1234}}",
+                        "value.data must be a string in base64",
+                        "{\"value\": {\"data\": 1}, \"value\": null}",
+                        "\"value\" occurs twice",
+                        "{\"headers\": {\"a\": \"YQ==\"}}",
+                        "headers must be a list",
+                        "{\"partition_id\": 4294967296}",
+                        "partition_id",
+                        "{\"timestamp\": 1.5}",
+                        "timestamp")
                 .forEach((request, named) -> assertRejected(400, named, () -> v3(request)));
         assertRejected(422, "\"vlaue\" in records[0]", () -> v2("{\"records\": [{\"key\": 1, \"vlaue\": 2}]}"));
         assertRejected(422, "value_schema_id", () -> v2("{\"value_schema_id\": 7, \"records\": [{\"value\": 2}]}"));
@@ -119,26 +148,36 @@ class RequestsTest {
 
     @Test
     void aTombstoneCanBeProduced() throws IOException {
-        assertThat(v3("{\"key\": {\"data\": 1}, \"value\": {\"type\": \"JSON\", \"data\": null}}").value()).isNull();
+        assertThat(v3("{\"key\": {\"data\": 1}, \"value\": {\"type\": \"JSON\", \"data\": null}}")
+                        .value())
+                .isNull();
         assertThat(v3("{\"key\": {\"data\": 1, \"subject\": null}}").value()).isNull();
-        assertThat(v2("{\"key_schema\": null, \"records\": [{\"key\": 1, \"value\": null}]}").value()).isNull();
+        assertThat(v2("{\"key_schema\": null, \"records\": [{\"key\": 1, \"value\": null}]}")
+                        .value())
+                .isNull();
     }
 
     @Test
     void consumerSettingsAreHonouredOrRejected() throws IOException {
         ConsumerSettings settings = ConsumerSettings.of(
                 json("{\"name\": null, \"fetch.min.bytes\": -1, \"consumer.request.timeout.ms\": \"300\"}"));
-        assertThat(settings).isEqualTo(new ConsumerSettings(null, Format.BINARY, true, Duration.ofMillis(300), Map.of()));
-        assertRejected(42204, "auto.commit.enable", () -> ConsumerSettings.of(json("{\"auto.commit.enable\": \"no\"}")));
+        assertThat(settings)
+                .isEqualTo(new ConsumerSettings(null, Format.BINARY, true, Duration.ofMillis(300), Map.of()));
+        assertRejected(
+                42204, "auto.commit.enable", () -> ConsumerSettings.of(json("{\"auto.commit.enable\": \"no\"}")));
     }
 
     @Test
     void newTopicFieldsAreHonouredOrRejected() throws IOException {
         for (String assignments : List.of("{\"0\": [2, 1]}", "[{\"partition_id\": 0, \"broker_ids\": [2, 1]}]")) {
             assertThat(NewTopicV3.of(json("{\"topic_name\": \"t\", \"replicas_assignments\": " + assignments + "}"))
-                    .topic().replicasAssignments()).isEqualTo(Map.of(0, List.of(2, 1)));
+                            .topic()
+                            .replicasAssignments())
+                    .isEqualTo(Map.of(0, List.of(2, 1)));
         }
-        assertRejected(422, "replication_factor",
+        assertRejected(
+                422,
+                "replication_factor",
                 () -> NewTopicV3.of(json("{\"topic_name\": \"t\", \"replication_factor\": 65537}")));
         assertRejected(422, "\"partitions\"", () -> NewTopicV3.of(json("{\"topic_name\": \"t\", \"partitions\": 3}")));
     }

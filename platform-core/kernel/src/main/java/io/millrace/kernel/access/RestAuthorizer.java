@@ -3,8 +3,8 @@ package io.millrace.kernel.access;
 import io.millrace.api.broker.Access;
 import io.millrace.api.http.HttpError;
 import io.millrace.kernel.access.RoutePermissions.Permission;
-import io.millrace.kernel.session.Sessions.Session;
 import io.millrace.kernel.session.Sessions;
+import io.millrace.kernel.session.Sessions.Session;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
@@ -39,6 +39,7 @@ public final class RestAuthorizer {
     private static final String ANONYMOUS = USER + "ANONYMOUS";
     /** The principal of a client that presents the secret file. */
     private static final String OPERATOR = "Platform:operator";
+
     private static final String NODE = "Platform:node";
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";
@@ -47,9 +48,11 @@ public final class RestAuthorizer {
 
     /** Null on an unsecured node. */
     private final Access access;
+
     private final String secret;
     /** Guarded by itself. */
     private final Sessions sessions;
+
     private final SessionCookie cookie;
 
     private RestAuthorizer(Access access, String secret, Sessions sessions, SessionCookie cookie) {
@@ -75,12 +78,23 @@ public final class RestAuthorizer {
         byte[] random = new byte[32];
         source.nextBytes(random);
         String secret = HexFormat.of().formatHex(random);
-        FileAttribute<?>[] ownerOnly = FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))} : new FileAttribute<?>[0];
+        FileAttribute<?>[] ownerOnly =
+                FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                        }
+                        : new FileAttribute<?>[0];
         Files.createDirectories(run);
         Files.writeString(Files.createFile(file, ownerOnly), secret);
-        return new RestAuthorizer(access, secret, new Sessions(idle.toNanos(), source),
-                new SessionCookie("millrace-" + Integer.toHexString(run.toAbsolutePath().normalize().hashCode()), isEncrypted));
+        return new RestAuthorizer(
+                access,
+                secret,
+                new Sessions(idle.toNanos(), source),
+                new SessionCookie(
+                        "millrace-"
+                                + Integer.toHexString(
+                                        run.toAbsolutePath().normalize().hashCode()),
+                        isEncrypted));
     }
 
     public boolean isSecured() {
@@ -108,7 +122,12 @@ public final class RestAuthorizer {
      * @return the principal; empty on an unsecured node
      * @throws HttpError if authentication or authorization fails
      */
-    public Optional<String> authorize(String method, List<String> path, Map<String, List<String>> query, Map<String, String> headers, String host) {
+    public Optional<String> authorize(
+            String method,
+            List<String> path,
+            Map<String, List<String>> query,
+            Map<String, String> headers,
+            String host) {
         if (access == null) {
             return Optional.empty();
         }
@@ -119,10 +138,18 @@ public final class RestAuthorizer {
         String principal = authenticate(method, headers, host);
         String request = method + " /" + String.join("/", path);
         // Any authenticated user may load the console at "/"; API clients get a different response there.
-        boolean needsOnlyAuthentication = permission == Permission.AUTHENTICATED || path.isEmpty() && headers.getOrDefault("accept", "").contains("text/html");
-        if (needsOnlyAuthentication ? principal.equals(ANONYMOUS) : !access.allows(principal, host, permission.action(), request)) {
-            throw principal.equals(ANONYMOUS) ? new HttpError(401, request + " requires authentication; send a user name and password (HTTP Basic)")
-                    : new HttpError(403, principal + " may not " + request + "; it requires the " + permission.displayName() + " permission on the cluster");
+        boolean needsOnlyAuthentication = permission == Permission.AUTHENTICATED
+                || path.isEmpty() && headers.getOrDefault("accept", "").contains("text/html");
+        if (needsOnlyAuthentication
+                ? principal.equals(ANONYMOUS)
+                : !access.allows(principal, host, permission.action(), request)) {
+            throw principal.equals(ANONYMOUS)
+                    ? new HttpError(
+                            401, request + " requires authentication; send a user name and password (HTTP Basic)")
+                    : new HttpError(
+                            403,
+                            principal + " may not " + request + "; it requires the " + permission.displayName()
+                                    + " permission on the cluster");
         }
         return Optional.of(principal);
     }
@@ -132,28 +159,44 @@ public final class RestAuthorizer {
         if (authorization == null) {
             Optional<String> user = user(headers);
             // CSRF protection: browsers send the origin of a modifying request, and the listener has checked it.
-            if (user.isPresent() && !method.equals("GET") && !headers.containsKey("origin") && !"same-origin".equals(headers.get("sec-fetch-site"))) {
-                throw new HttpError(403, "the session cookie is valid only for the web console, and this request has no Origin header; send a user name and password (HTTP Basic)");
+            if (user.isPresent()
+                    && !method.equals("GET")
+                    && !headers.containsKey("origin")
+                    && !"same-origin".equals(headers.get("sec-fetch-site"))) {
+                throw new HttpError(
+                        403,
+                        "the session cookie is valid only for the web console, and this request has no Origin header;"
+                                + " send a user name and password (HTTP Basic)");
             }
             return user.map(name -> USER + name).orElse(ANONYMOUS);
         }
         if (startsWith(authorization, BEARER)) {
             String token = authorization.substring(BEARER.length()).strip();
-            return MessageDigest.isEqual(token.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8)) ? OPERATOR
+            return MessageDigest.isEqual(
+                            token.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8))
+                    ? OPERATOR
                     : access.logInByToken(token, host).orElseThrow(() -> unauthorized("the token is not valid"));
         }
         if (!startsWith(authorization, BASIC)) {
-            throw unauthorized("unsupported authentication scheme; send a user name and password (HTTP Basic) or a token (Bearer)");
+            throw unauthorized(
+                    "unsupported authentication scheme; send a user name and password (HTTP Basic) or a token"
+                            + " (Bearer)");
         }
-        String[] credentials = decode(authorization.substring(BASIC.length()).strip()).split(":", 2);
-        Optional<String> principal = credentials.length < 2 ? Optional.empty() : access.logIn(credentials[0], credentials[1], host);
+        String[] credentials =
+                decode(authorization.substring(BASIC.length()).strip()).split(":", 2);
+        Optional<String> principal =
+                credentials.length < 2 ? Optional.empty() : access.logIn(credentials[0], credentials[1], host);
         return principal.orElseThrow(() -> unauthorized("wrong user name or password"));
     }
 
     /** Returns the session's user, unless the password has changed since the login. */
     Optional<String> user(Map<String, String> headers) {
-        return access == null ? Optional.empty() : cookie.read(headers).flatMap(this::session)
-                .filter(session -> session.stamp().equals(access.stamp(session.user()))).map(Session::user);
+        return access == null
+                ? Optional.empty()
+                : cookie.read(headers)
+                        .flatMap(this::session)
+                        .filter(session -> session.stamp().equals(access.stamp(session.user())))
+                        .map(Session::user);
     }
 
     private Optional<Session> session(String sessionSecret) {
@@ -195,7 +238,8 @@ public final class RestAuthorizer {
         try {
             return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            throw unauthorized("malformed Authorization header; HTTP Basic needs '" + BASIC.strip() + "', a space, and NAME:PASSWORD in Base64");
+            throw unauthorized("malformed Authorization header; HTTP Basic needs '" + BASIC.strip()
+                    + "', a space, and NAME:PASSWORD in Base64");
         }
     }
 

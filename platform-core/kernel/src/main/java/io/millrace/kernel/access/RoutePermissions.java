@@ -33,7 +33,9 @@ public final class RoutePermissions {
 
         /** Returns the operation as Kafka's tools spell it, such as DescribeConfigs. */
         String displayName() {
-            return Stream.of(operation.split("_")).map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT)).collect(Collectors.joining());
+            return Stream.of(operation.split("_"))
+                    .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining());
         }
 
         /** @return null if no ACL is needed */
@@ -49,7 +51,9 @@ public final class RoutePermissions {
     public record Route(String method, String path, String query, Permission permission) {
 
         private boolean matches(String requestMethod, List<String> segments, Map<String, List<String>> parameters) {
-            List<String> template = Stream.of(path.split("/")).filter(segment -> !segment.isEmpty()).toList();
+            List<String> template = Stream.of(path.split("/"))
+                    .filter(segment -> !segment.isEmpty())
+                    .toList();
             boolean isPrefix = path.endsWith(ANY_SUFFIX);
             int count = template.size() - (isPrefix ? 1 : 0);
             if (!method.equals(requestMethod) || (isPrefix ? segments.size() < count : segments.size() != count)) {
@@ -60,7 +64,10 @@ public final class RoutePermissions {
                     return false;
                 }
             }
-            return query.isEmpty() || parameters.getOrDefault(query.substring(0, query.indexOf('=')), List.of()).contains(query.substring(query.indexOf('=') + 1));
+            return query.isEmpty()
+                    || parameters
+                            .getOrDefault(query.substring(0, query.indexOf('=')), List.of())
+                            .contains(query.substring(query.indexOf('=') + 1));
         }
     }
 
@@ -68,42 +75,114 @@ public final class RoutePermissions {
 
     /** The first match wins. */
     private static final List<Route> ROUTES = Stream.of(
-            // The console's static files are the same for all users, and include the login page.
-            routes(Permission.NONE, "GET /health", "GET /session", "POST /session", "DELETE /session", "GET /console/*", "GET /console/lib/**"),
-            routes(Permission.VIEW_CONFIGS, "GET /connectors?expand=info", "GET /connectors/*", "GET /connectors/*/config",
-                    "GET /connectors/*/tasks", "GET /connectors/*/errors", "GET /jobs", "GET /jobs/*", "GET /jobs/*/plan",
-                    "GET /admin/loggers", "GET /admin/loggers/*"),
-            routes(Permission.AUTHENTICATED, "GET /status/kafka"),
-            routes(Permission.VIEW, "GET /console/data/node", "GET /", "GET /status", "GET /metrics", "GET /connectors", "GET /connectors/*/status",
-                    "GET /connectors/*/tasks/*/status", "GET /connectors/*/metrics", "GET /connectors/*/health",
-                    "GET /connectors/*/details", "GET /connectors/*/topics", "GET /connectors/*/offsets", "GET /connector-plugins",
-                    "GET /connector-plugins/*/config", "GET /plugins", "GET /plugins/events", "GET /plugins/leaks", "GET /plugins/*",
-                    "GET /plugins/*/history", "GET /plugins/*/versions/*"),
-            routes(Permission.OPERATE, "POST /connectors", "DELETE /connectors/*", "PUT /connectors/*/config", "PATCH /connectors/*/config",
-                    "PUT /connectors/*/config/diff", "POST /connectors/*/restart", "POST /connectors/*/signals", "PUT /connectors/*/pause",
-                    "PUT /connectors/*/resume", "PUT /connectors/*/stop", "PUT /connectors/*/topics/reset", "PATCH /connectors/*/offsets",
-                    "DELETE /connectors/*/offsets", "POST /connectors/*/tasks", "POST /connectors/*/tasks/*/restart",
-                    "PUT /connectors/*/fence", "PUT /connector-plugins/*/config/validate", "PUT /admin/loggers/*", "POST /jobs",
-                    "DELETE /jobs/*", "POST /jobs/*/restart", "GET /jobs/*/stores/*"),
-            // A copy's status may quote rows.
-            routes(Permission.VIEW_CONFIGS, "GET /copies", "GET /copies/*"),
-            routes(Permission.OPERATE, "POST /copies", "DELETE /copies/*", "POST /copies/*/verify", "POST /copies/*/repair", "POST /copies/*/cutover"),
-            routes(Permission.ADMINISTER, "POST /console/data/plugins", "POST /plugins", "PUT /plugins/*", "DELETE /plugins/*", "DELETE /plugins/*/versions/*",
-                    "POST /plugins/*/rollback", "POST /plugins/leaks", "GET /plugins/files/*", "POST /plugins/*/follow", "GET /users",
-                    "PUT /users/*", "DELETE /users/*"),
-            // The console's data and the REST proxy use Kafka clients that act as the caller.
-            Stream.of("/console/data/**", "/v3/**", "/topics/**", "/consumers/**", "/brokers/**")
-                    .flatMap(path -> Stream.of("GET", "POST", "PUT", "DELETE").map(method -> new Route(method, path, "", Permission.AUTHENTICATED))).toList())
-            .flatMap(List::stream).toList();
+                    // The console's static files are the same for all users, and include the login page.
+                    routes(
+                            Permission.NONE,
+                            "GET /health",
+                            "GET /session",
+                            "POST /session",
+                            "DELETE /session",
+                            "GET /console/*",
+                            "GET /console/lib/**"),
+                    routes(
+                            Permission.VIEW_CONFIGS,
+                            "GET /connectors?expand=info",
+                            "GET /connectors/*",
+                            "GET /connectors/*/config",
+                            "GET /connectors/*/tasks",
+                            "GET /connectors/*/errors",
+                            "GET /jobs",
+                            "GET /jobs/*",
+                            "GET /jobs/*/plan",
+                            "GET /admin/loggers",
+                            "GET /admin/loggers/*"),
+                    routes(Permission.AUTHENTICATED, "GET /status/kafka"),
+                    routes(
+                            Permission.VIEW,
+                            "GET /console/data/node",
+                            "GET /",
+                            "GET /status",
+                            "GET /metrics",
+                            "GET /connectors",
+                            "GET /connectors/*/status",
+                            "GET /connectors/*/tasks/*/status",
+                            "GET /connectors/*/metrics",
+                            "GET /connectors/*/health",
+                            "GET /connectors/*/details",
+                            "GET /connectors/*/topics",
+                            "GET /connectors/*/offsets",
+                            "GET /connector-plugins",
+                            "GET /connector-plugins/*/config",
+                            "GET /plugins",
+                            "GET /plugins/events",
+                            "GET /plugins/leaks",
+                            "GET /plugins/*",
+                            "GET /plugins/*/history",
+                            "GET /plugins/*/versions/*"),
+                    routes(
+                            Permission.OPERATE,
+                            "POST /connectors",
+                            "DELETE /connectors/*",
+                            "PUT /connectors/*/config",
+                            "PATCH /connectors/*/config",
+                            "PUT /connectors/*/config/diff",
+                            "POST /connectors/*/restart",
+                            "POST /connectors/*/signals",
+                            "PUT /connectors/*/pause",
+                            "PUT /connectors/*/resume",
+                            "PUT /connectors/*/stop",
+                            "PUT /connectors/*/topics/reset",
+                            "PATCH /connectors/*/offsets",
+                            "DELETE /connectors/*/offsets",
+                            "POST /connectors/*/tasks",
+                            "POST /connectors/*/tasks/*/restart",
+                            "PUT /connectors/*/fence",
+                            "PUT /connector-plugins/*/config/validate",
+                            "PUT /admin/loggers/*",
+                            "POST /jobs",
+                            "DELETE /jobs/*",
+                            "POST /jobs/*/restart",
+                            "GET /jobs/*/stores/*"),
+                    // A copy's status may quote rows.
+                    routes(Permission.VIEW_CONFIGS, "GET /copies", "GET /copies/*"),
+                    routes(
+                            Permission.OPERATE,
+                            "POST /copies",
+                            "DELETE /copies/*",
+                            "POST /copies/*/verify",
+                            "POST /copies/*/repair",
+                            "POST /copies/*/cutover"),
+                    routes(
+                            Permission.ADMINISTER,
+                            "POST /console/data/plugins",
+                            "POST /plugins",
+                            "PUT /plugins/*",
+                            "DELETE /plugins/*",
+                            "DELETE /plugins/*/versions/*",
+                            "POST /plugins/*/rollback",
+                            "POST /plugins/leaks",
+                            "GET /plugins/files/*",
+                            "POST /plugins/*/follow",
+                            "GET /users",
+                            "PUT /users/*",
+                            "DELETE /users/*"),
+                    // The console's data and the REST proxy use Kafka clients that act as the caller.
+                    Stream.of("/console/data/**", "/v3/**", "/topics/**", "/consumers/**", "/brokers/**")
+                            .flatMap(path -> Stream.of("GET", "POST", "PUT", "DELETE")
+                                    .map(method -> new Route(method, path, "", Permission.AUTHENTICATED)))
+                            .toList())
+            .flatMap(List::stream)
+            .toList();
 
-    private RoutePermissions() {
-    }
+    private RoutePermissions() {}
 
     private static List<Route> routes(Permission permission, String... routes) {
-        return Stream.of(routes).map(route -> {
-            String[] parts = route.split("[ ?]");
-            return new Route(parts[0], parts[1], parts.length > 2 ? parts[2] : "", permission);
-        }).toList();
+        return Stream.of(routes)
+                .map(route -> {
+                    String[] parts = route.split("[ ?]");
+                    return new Route(parts[0], parts[1], parts.length > 2 ? parts[2] : "", permission);
+                })
+                .toList();
     }
 
     /** The whole table. */
@@ -117,7 +196,12 @@ public final class RoutePermissions {
      */
     static Permission of(String method, List<String> path, Map<String, List<String>> query) {
         // OPTIONS needs Describe on every path.
-        return method.equals("OPTIONS") ? Permission.VIEW
-                : ROUTES.stream().filter(route -> route.matches(method, path, query)).map(Route::permission).findFirst().orElse(Permission.ADMINISTER);
+        return method.equals("OPTIONS")
+                ? Permission.VIEW
+                : ROUTES.stream()
+                        .filter(route -> route.matches(method, path, query))
+                        .map(Route::permission)
+                        .findFirst()
+                        .orElse(Permission.ADMINISTER);
     }
 }

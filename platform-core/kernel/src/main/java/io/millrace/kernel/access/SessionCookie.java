@@ -13,15 +13,26 @@ import java.util.stream.Stream;
 record SessionCookie(String name, boolean encrypted) {
 
     Optional<String> read(Map<String, String> headers) {
-        return Stream.of(headers.getOrDefault("cookie", "").split("[;,]")).map(String::strip).filter(pair -> pair.startsWith(name + "="))
-                .map(pair -> pair.substring(name.length() + 1)).findFirst();
+        return Stream.of(headers.getOrDefault("cookie", "").split("[;,]"))
+                .map(String::strip)
+                .filter(pair -> pair.startsWith(name + "="))
+                .map(pair -> pair.substring(name.length() + 1))
+                .findFirst();
     }
 
     Map<String, String> set(String secret) {
-        return Map.of("Set-Cookie", name + "=" + secret + "; Path=/; HttpOnly; SameSite=Strict" + (encrypted ? "; Secure" : ""), "Cache-Control", "no-store");
+        return Map.of(
+                "Set-Cookie",
+                name + "=" + secret + "; Path=/; HttpOnly; SameSite=Strict" + (encrypted ? "; Secure" : ""),
+                "Cache-Control",
+                "no-store");
     }
 
     Map<String, String> clear() {
-        return Map.of("Set-Cookie", name + "=; Path=/; Max-Age=0; HttpOnly; SameSite=Strict" + (encrypted ? "; Secure" : ""), "Cache-Control", "no-store");
+        return Map.of(
+                "Set-Cookie",
+                name + "=; Path=/; Max-Age=0; HttpOnly; SameSite=Strict" + (encrypted ? "; Secure" : ""),
+                "Cache-Control",
+                "no-store");
     }
 }

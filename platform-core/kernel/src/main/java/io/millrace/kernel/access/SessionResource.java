@@ -40,14 +40,21 @@ public final class SessionResource implements HttpResource {
             case "GET" -> describe(call);
             case "POST" -> logIn(call);
             case "DELETE" -> new HttpAnswer(204, authorizer.endSession(call.headers()), new byte[0]);
-            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /session; use GET, POST or DELETE");
+            default ->
+                throw new HttpError(
+                        405, "method " + call.method() + " is not allowed at /session; use GET, POST or DELETE");
         };
     }
 
     private HttpAnswer describe(HttpCall call) throws IOException {
         ObjectNode response = JSON.createObjectNode().put("login", authorizer.isSecured());
-        authorizer.user(call.headers()).ifPresentOrElse(user -> response.put("user", user), () -> response.putNull("user"));
-        return new HttpAnswer(200, Map.of("Content-Type", "application/json", "Cache-Control", "no-store"), JSON.writeValueAsBytes(response));
+        authorizer
+                .user(call.headers())
+                .ifPresentOrElse(user -> response.put("user", user), () -> response.putNull("user"));
+        return new HttpAnswer(
+                200,
+                Map.of("Content-Type", "application/json", "Cache-Control", "no-store"),
+                JSON.writeValueAsBytes(response));
     }
 
     private HttpAnswer logIn(HttpCall call) throws IOException {
@@ -56,8 +63,16 @@ public final class SessionResource implements HttpResource {
         }
         try {
             JsonNode body = JSON.readTree(call.body());
-            if (body != null && body.path("name").isTextual() && body.path("password").isTextual()) {
-                return new HttpAnswer(204, authorizer.beginSession(body.path("name").asText(), body.path("password").asText(), call.client()), new byte[0]);
+            if (body != null
+                    && body.path("name").isTextual()
+                    && body.path("password").isTextual()) {
+                return new HttpAnswer(
+                        204,
+                        authorizer.beginSession(
+                                body.path("name").asText(),
+                                body.path("password").asText(),
+                                call.client()),
+                        new byte[0]);
             }
         } catch (JsonProcessingException _) {
             // Reported below without the body, which may contain a password.

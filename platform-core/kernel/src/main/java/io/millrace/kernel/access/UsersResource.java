@@ -42,7 +42,10 @@ public final class UsersResource implements HttpResource {
         }
         if (path.size() == 1) {
             if (!call.method().equals("GET")) {
-                throw new HttpError(405, "method " + call.method() + " is not allowed at /users; use GET, or PUT or DELETE at /users/NAME");
+                throw new HttpError(
+                        405,
+                        "method " + call.method()
+                                + " is not allowed at /users; use GET, or PUT or DELETE at /users/NAME");
             }
             return HttpAnswer.json(200, JSON.writeValueAsBytes(access.users()));
         }
@@ -68,7 +71,11 @@ public final class UsersResource implements HttpResource {
                 }
                 yield HttpAnswer.empty(204);
             }
-            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /users/" + name + "; use PUT to set the password or DELETE to remove the user");
+            default ->
+                throw new HttpError(
+                        405,
+                        "method " + call.method() + " is not allowed at /users/" + name
+                                + "; use PUT to set the password or DELETE to remove the user");
         };
     }
 
@@ -93,15 +100,19 @@ public final class UsersResource implements HttpResource {
             switch (field.getKey()) {
                 case "password" -> {
                     if (value.asText().isBlank() || value.asText().chars().anyMatch(Character::isISOControl)) {
-                        throw new HttpError(400, "a password must not be blank or contain control characters such as line breaks");
+                        throw new HttpError(
+                                400, "a password must not be blank or contain control characters such as line breaks");
                     }
                 }
                 case "read", "write" -> {
-                    if (!value.isNull() && !(value.isArray() && value.valueStream().allMatch(JsonNode::isTextual))) {
+                    if (!value.isNull()
+                            && !(value.isArray() && value.valueStream().allMatch(JsonNode::isTextual))) {
                         throw new HttpError(400, "the field " + field.getKey() + " must be a list of topic names");
                     }
                 }
-                default -> throw new HttpError(400, "unknown field " + field.getKey() + "; the fields are password, read and write");
+                default ->
+                    throw new HttpError(
+                            400, "unknown field " + field.getKey() + "; the fields are password, read and write");
             }
         });
     }

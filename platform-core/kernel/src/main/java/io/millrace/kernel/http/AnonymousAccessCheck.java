@@ -29,11 +29,16 @@ public final class AnonymousAccessCheck implements HealthCheck {
     /** @param hasBroker without a broker there are no users to authenticate, as in Kafka Connect */
     public static AnonymousAccessCheck of(NodeConfig config, boolean hasBroker, boolean isSecured) throws IOException {
         String listen = config.get("http.listen");
-        if (isSecured || !isRemotelyReachable(ListenAddress.parse("http.listen", listen).socketAddresses())) {
+        if (isSecured
+                || !isRemotelyReachable(
+                        ListenAddress.parse("http.listen", listen).socketAddresses())) {
             return NO_FINDINGS;
         }
         if (!hasBroker) {
-            LOG.warn("http.listen={} lets any machine that can reach it install plugins and so run arbitrary code; put an authenticating proxy in front of it", listen);
+            LOG.warn(
+                    "http.listen={} lets any machine that can reach it install plugins and so run arbitrary code; put"
+                            + " an authenticating proxy in front of it",
+                    listen);
             return NO_FINDINGS;
         }
         boolean isAllowed = config.getBoolean(ALLOW_ANONYMOUS) || config.getBoolean("insecure.allow");
@@ -42,7 +47,9 @@ public final class AnonymousAccessCheck implements HealthCheck {
 
     /** Whether any address is reachable from other machines. Unresolved addresses fail later, at the bind. */
     static boolean isRemotelyReachable(List<InetSocketAddress> addresses) {
-        return addresses.stream().anyMatch(address -> !address.isUnresolved() && !address.getAddress().isLoopbackAddress());
+        return addresses.stream()
+                .anyMatch(address ->
+                        !address.isUnresolved() && !address.getAddress().isLoopbackAddress());
     }
 
     /**
@@ -53,8 +60,11 @@ public final class AnonymousAccessCheck implements HealthCheck {
         if (isAllowed) {
             return NO_FINDINGS;
         }
-        String problem = "http.listen=" + listen + " lets other machines connect without authentication, install plugins and so run arbitrary code; require authentication"
-                + " ('millrace secure' sets that up), use a loopback address such as 127.0.0.1:8083, or set " + ALLOW_ANONYMOUS + "=true if the network is trusted";
+        String problem = "http.listen=" + listen
+                + " lets other machines connect without authentication, install plugins and so run arbitrary code;"
+                + " require authentication ('millrace secure' sets that up), use a loopback address such as"
+                + " 127.0.0.1:8083, or set "
+                + ALLOW_ANONYMOUS + "=true if the network is trusted";
         if (!hasExistingData) {
             throw new IOException(problem);
         }

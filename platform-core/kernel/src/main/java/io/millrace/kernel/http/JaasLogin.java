@@ -31,6 +31,7 @@ final class JaasLogin {
 
     /** Captured at startup, because a connector can replace the JVM's configuration later. */
     private final Configuration configuration;
+
     private final ClassLoader modules;
 
     /** @throws IOException if the configuration has no usable entry */
@@ -59,7 +60,8 @@ final class JaasLogin {
     }
 
     private static void requirePasswordFile(Object file) throws IOException {
-        if (file == null || !Files.isRegularFile(Path.of(file.toString()))
+        if (file == null
+                || !Files.isRegularFile(Path.of(file.toString()))
                 || !Files.isReadable(Path.of(file.toString()))) {
             throw new IOException("rest.extension.classes: the JAAS entry " + ENTRY + " has file=" + file
                     + ", which is not a readable file; set it to the file of NAME=PASSWORD lines");
@@ -86,14 +88,16 @@ final class JaasLogin {
             return new String[0];
         }
         try {
-            byte[] decoded = Base64.getDecoder().decode(authorization.substring(BASIC.length()).strip());
+            byte[] decoded = Base64.getDecoder()
+                    .decode(authorization.substring(BASIC.length()).strip());
             return new String(decoded, StandardCharsets.UTF_8).split(":", 2);
         } catch (IllegalArgumentException _) {
             return new String[0];
         }
     }
 
-    private static void handleCallbacks(Callback[] callbacks, String[] credentials) throws UnsupportedCallbackException {
+    private static void handleCallbacks(Callback[] callbacks, String[] credentials)
+            throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             switch (callback) {
                 case NameCallback name -> name.setName(credentials[0]);

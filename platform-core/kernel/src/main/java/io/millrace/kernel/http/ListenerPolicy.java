@@ -12,7 +12,7 @@ import javax.net.ssl.SSLParameters;
 /** The security of a listener on a node without a broker, and so without its users and certificate. Thread-safe. */
 public interface ListenerPolicy {
 
-    ListenerPolicy NONE = new ListenerPolicy() { };
+    ListenerPolicy NONE = new ListenerPolicy() {};
 
     /** Returns the filters that run before a request is routed. */
     default List<Filter> filters() {

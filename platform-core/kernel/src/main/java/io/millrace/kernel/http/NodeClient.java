@@ -30,6 +30,7 @@ final class NodeClient implements AutoCloseable {
 
     /** Uses HTTP/1.1, because the server cannot upgrade and would be asked to each time. Bypasses proxies. */
     private final HttpClient client;
+
     private final Duration probeInterval;
     private final Duration probeTimeout;
 
@@ -44,7 +45,10 @@ final class NodeClient implements AutoCloseable {
      * @param probeTimeout  the timeout of a liveness probe
      */
     NodeClient(SSLContext certificates, Duration probeInterval, Duration probeTimeout) {
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT).proxy(HttpClient.Builder.NO_PROXY);
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .proxy(HttpClient.Builder.NO_PROXY);
         this.client = (certificates == null ? builder : builder.sslContext(certificates)).build();
         this.probeInterval = probeInterval;
         this.probeTimeout = probeTimeout;
@@ -54,12 +58,22 @@ final class NodeClient implements AutoCloseable {
      * @param node    the node's name for messages
      * @param timeout applies to a live node; a request to a node that fails a probe, such as a paused one, ends earlier
      */
-    HttpResponse<byte[]> send(String node, String address, String method, String target, Map<String, String> headers, BodyPublisher body, Duration timeout)
+    HttpResponse<byte[]> send(
+            String node,
+            String address,
+            String method,
+            String target,
+            Map<String, String> headers,
+            BodyPublisher body,
+            Duration timeout)
             throws IOException, InterruptedException {
         String url = (address.contains("://") ? "" : "http://") + address;
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + target)).timeout(timeout).method(method, body);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + target))
+                .timeout(timeout)
+                .method(method, body);
         headers.forEach(request::setHeader);
-        CompletableFuture<HttpResponse<byte[]>> response = client.sendAsync(request.build(), BodyHandlers.ofByteArray());
+        CompletableFuture<HttpResponse<byte[]>> response =
+                client.sendAsync(request.build(), BodyHandlers.ofByteArray());
         try {
             while (true) {
                 try {
@@ -79,7 +93,10 @@ final class NodeClient implements AutoCloseable {
 
     /** Probes with a TRACE request, which the listener rejects for every caller. Any response counts. */
     private boolean isAlive(String url) throws InterruptedException {
-        HttpRequest probe = HttpRequest.newBuilder(URI.create(url + "/")).timeout(probeTimeout).method("TRACE", BodyPublishers.noBody()).build();
+        HttpRequest probe = HttpRequest.newBuilder(URI.create(url + "/"))
+                .timeout(probeTimeout)
+                .method("TRACE", BodyPublishers.noBody())
+                .build();
         try {
             client.send(probe, BodyHandlers.discarding());
             return true;
@@ -97,7 +114,8 @@ final class NodeClient implements AutoCloseable {
         String reason = switch (failure) {
             case HttpTimeoutException _ -> " did not respond at " + address + " in time";
             case ConnectException _ -> " is unreachable at " + address;
-            default -> " did not respond at " + address + ": " + Objects.toString(failure.getMessage(), "connection lost");
+            default ->
+                " did not respond at " + address + ": " + Objects.toString(failure.getMessage(), "connection lost");
         };
         return new IOException(node + reason, failure);
     }

@@ -27,6 +27,7 @@ public final class PeerNodes implements AutoCloseable {
     private final BundleContext context;
     /** Null if nodes do not authenticate each other. */
     private final SSLContext certificates;
+
     private final ListenerPolicy policy;
     /** Created lazily, so a single node never loads the HTTP client's classes. */
     private NodeClient client;
@@ -63,7 +64,11 @@ public final class PeerNodes implements AutoCloseable {
     public List<ClusterNode> others() {
         Cluster cluster = cluster();
         int self = self();
-        return cluster == null ? List.of() : cluster.nodes().stream().filter(node -> node.live() && node.id() != self).toList();
+        return cluster == null
+                ? List.of()
+                : cluster.nodes().stream()
+                        .filter(node -> node.live() && node.id() != self)
+                        .toList();
     }
 
     /** Returns the node's name for messages. */
@@ -85,7 +90,13 @@ public final class PeerNodes implements AutoCloseable {
      * @throws IOException if no response arrives; the message names the node and the cause
      * @throws HttpError   if reading the request body throws it
      */
-    public HttpResponse<byte[]> call(ClusterNode node, String method, String target, Map<String, String> headers, BodyPublisher body, Duration timeout)
+    public HttpResponse<byte[]> call(
+            ClusterNode node,
+            String method,
+            String target,
+            Map<String, String> headers,
+            BodyPublisher body,
+            Duration timeout)
             throws IOException, InterruptedException {
         Cluster cluster = cluster();
         String address = cluster == null ? "" : restAddress(cluster, node);
@@ -116,8 +127,11 @@ public final class PeerNodes implements AutoCloseable {
         }
         if (targetNode != null && !targetNode.equals(targetId(self()))) {
             String node = targetNode.substring(targetNode.lastIndexOf('/') + 1);
-            throw new HttpError(503, "this request is for node " + node + " of its cluster but reached node " + self() + ": the REST address of that node"
-                    + " points here; restart it with http.listen set to an address that the other nodes can reach");
+            throw new HttpError(
+                    503,
+                    "this request is for node " + node + " of its cluster but reached node " + self()
+                            + ": the REST address of that node points here; restart it with http.listen set to an"
+                            + " address that the other nodes can reach");
         }
         return targetNode != null;
     }

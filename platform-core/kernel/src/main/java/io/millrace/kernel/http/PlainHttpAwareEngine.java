@@ -32,7 +32,8 @@ final class PlainHttpAwareEngine extends SSLEngine {
             hasStarted = true;
             if (PlainHttpReply.isPlain(source.get(source.position()))) {
                 int consumed = source.remaining();
-                reply = ByteBuffer.wrap(PlainHttpReply.to(StandardCharsets.ISO_8859_1.decode(source).toString()));
+                reply = ByteBuffer.wrap(PlainHttpReply.to(
+                        StandardCharsets.ISO_8859_1.decode(source).toString()));
                 return new SSLEngineResult(Status.OK, HandshakeStatus.NEED_WRAP, consumed, 0);
             }
         }

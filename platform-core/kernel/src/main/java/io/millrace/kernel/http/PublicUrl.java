@@ -17,6 +17,7 @@ public final class PublicUrl {
     private final String host;
     /** As browsers write it: without the scheme's default port. */
     private final String authority;
+
     private final String prefix;
     private final boolean stripsPrefix;
 
@@ -45,13 +46,19 @@ public final class PublicUrl {
             throw malformed();
         }
         String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
-        if (!scheme.matches("https?") || url.getHost() == null || url.getRawUserInfo() != null
-                || url.getRawQuery() != null || url.getRawFragment() != null) {
+        if (!scheme.matches("https?")
+                || url.getHost() == null
+                || url.getRawUserInfo() != null
+                || url.getRawQuery() != null
+                || url.getRawFragment() != null) {
             throw malformed();
         }
         String host = url.getHost().toLowerCase(Locale.ROOT);
         boolean isDefaultPort = url.getPort() < 0 || url.getPort() == (scheme.equals("https") ? 443 : 80);
-        return new PublicUrl(scheme, host, isDefaultPort ? host : host + ":" + url.getPort(),
+        return new PublicUrl(
+                scheme,
+                host,
+                isDefaultPort ? host : host + ":" + url.getPort(),
                 url.getRawPath().replaceFirst("/+$", ""));
     }
 

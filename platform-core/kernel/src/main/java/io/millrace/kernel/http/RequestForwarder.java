@@ -21,11 +21,22 @@ final class RequestForwarder {
     /** Exceeds the longest timeout of any resource, so the client gets the resource's own response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(110);
     /** The request headers that resources read. The others concern only the hop from the client to this node. */
-    static final Set<String> FORWARDED_HEADERS = Set.of("accept", "accept-language", "authorization", "content-encoding", "content-type", "cookie",
-            "if-match", "if-none-match", "user-agent");
+    static final Set<String> FORWARDED_HEADERS = Set.of(
+            "accept",
+            "accept-language",
+            "authorization",
+            "content-encoding",
+            "content-type",
+            "cookie",
+            "if-match",
+            "if-none-match",
+            "user-agent");
     /** Response headers that each server sets itself. */
-    private static final Set<String> HOP_HEADERS = Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
-    private static final String RETRY_HINT = "; another node takes over within seconds, so try again, and run 'millrace status' if the error persists";
+    private static final Set<String> HOP_HEADERS =
+            Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
+
+    private static final String RETRY_HINT =
+            "; another node takes over within seconds, so try again, and run 'millrace status' if the error persists";
 
     private final PeerNodes peers;
 
@@ -41,15 +52,21 @@ final class RequestForwarder {
         ClusterNode leader = cluster.holder(role);
         int self = peers.self();
         if (peers.isFromNode(call.headers())) {
-            throw new HttpError(503, "node " + self + " received a forwarded request but is not the leader for '" + role + "'"
-                    + (leader == null || leader.id() == self ? "" : "; the leader is " + PeerNodes.name(leader)) + "; try again in a moment");
+            throw new HttpError(
+                    503,
+                    "node " + self + " received a forwarded request but is not the leader for '" + role + "'"
+                            + (leader == null || leader.id() == self ? "" : "; the leader is " + PeerNodes.name(leader))
+                            + "; try again in a moment");
         }
         if (leader == null) {
             throw new HttpError(503, "there is no leader for '" + role + "' at the moment" + RETRY_HINT);
         }
         if (leader.id() == self) {
-            throw new HttpError(503, PeerNodes.name(leader) + " is the leader for '" + role + "' but cannot reach the other nodes; start the nodes that are"
-                    + " down, or send the request to another node ('millrace status' lists them)");
+            throw new HttpError(
+                    503,
+                    PeerNodes.name(leader) + " is the leader for '" + role
+                            + "' but cannot reach the other nodes; start the nodes that are"
+                            + " down, or send the request to another node ('millrace status' lists them)");
         }
         Map<String, String> headers = new HashMap<>(call.headers());
         headers.keySet().retainAll(FORWARDED_HEADERS);

@@ -25,7 +25,8 @@ public record ScatterGather(PeerNodes peers) implements OtherNodes {
     }
 
     @Override
-    public Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration timeout) throws InterruptedException {
+    public Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration timeout)
+            throws InterruptedException {
         Map<String, String> forwardedHeaders = new HashMap<>(headers);
         forwardedHeaders.keySet().retainAll(RequestForwarder.FORWARDED_HEADERS);
         Map<Integer, HttpAnswer> responses = new ConcurrentSkipListMap<>();
@@ -33,7 +34,10 @@ public record ScatterGather(PeerNodes peers) implements OtherNodes {
         for (ClusterNode node : peers.others()) {
             threads.add(Thread.ofVirtual().start(() -> {
                 try {
-                    responses.put(node.id(), RequestForwarder.toHttpAnswer(peers.call(node, method, target, forwardedHeaders, BodyPublishers.noBody(), timeout)));
+                    responses.put(
+                            node.id(),
+                            RequestForwarder.toHttpAnswer(peers.call(
+                                    node, method, target, forwardedHeaders, BodyPublishers.noBody(), timeout)));
                 } catch (IOException e) {
                     LOG.debug("{} {}: {}", method, target, e.getMessage());
                 } catch (InterruptedException e) {

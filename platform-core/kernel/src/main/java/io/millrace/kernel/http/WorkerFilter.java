@@ -30,8 +30,10 @@ final class WorkerFilter extends Filter {
     record Login(JaasLogin jaas, String operatorSecret) {
 
         boolean accepts(String authorization) {
-            return MessageDigest.isEqual(authorization.getBytes(StandardCharsets.UTF_8),
-                    ("Bearer " + operatorSecret).getBytes(StandardCharsets.UTF_8)) || jaas.accepts(authorization);
+            return MessageDigest.isEqual(
+                            authorization.getBytes(StandardCharsets.UTF_8),
+                            ("Bearer " + operatorSecret).getBytes(StandardCharsets.UTF_8))
+                    || jaas.accepts(authorization);
         }
     }
 
@@ -45,8 +47,7 @@ final class WorkerFilter extends Filter {
      * @param restrictions throws an {@link HttpError} for a path that this listener does not serve
      * @param cluster      returns null until the node has joined its group
      */
-    WorkerFilter(Login login, ResponseHeaders responseHeaders, Consumer<URI> restrictions,
-            Supplier<Cluster> cluster) {
+    WorkerFilter(Login login, ResponseHeaders responseHeaders, Consumer<URI> restrictions, Supplier<Cluster> cluster) {
         this.login = login;
         this.responseHeaders = responseHeaders;
         this.restrictions = restrictions;
@@ -96,8 +97,12 @@ final class WorkerFilter extends Filter {
     }
 
     private static void reject(HttpExchange exchange, HttpError error) throws IOException {
-        byte[] body = JsonNodeFactory.instance.objectNode().put("error_code", error.status())
-                .put("message", error.getMessage()).toString().getBytes(StandardCharsets.UTF_8);
+        byte[] body = JsonNodeFactory.instance
+                .objectNode()
+                .put("error_code", error.status())
+                .put("message", error.getMessage())
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
             if (error.status() == UNAUTHORIZED) {

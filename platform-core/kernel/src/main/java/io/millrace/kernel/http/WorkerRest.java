@@ -63,7 +63,8 @@ public final class WorkerRest implements AutoCloseable {
                         + " or put a proxy in front and remove the setting");
             }
         }
-        this.login = list(EXTENSIONS).isEmpty() ? null
+        this.login = list(EXTENSIONS).isEmpty()
+                ? null
                 : new WorkerFilter.Login(JaasLogin.installed(kafkaClassLoader()), writeSecret(secret));
     }
 
@@ -71,8 +72,14 @@ public final class WorkerRest implements AutoCloseable {
     public static WorkerRest of(BundleContext context, NodeConfig config) throws IOException {
         Map<String, String> settings = new HashMap<>();
         config.givenKeys().forEach(key -> settings.put(key, config.get(key)));
-        boolean isNeeded = config.getBoolean("http.encrypt") || Stream.of(EXTENSIONS, ADMIN_LISTENERS,
-                ResponseHeaders.KEY, "rest.listeners", "topic.tracking.allow.reset").anyMatch(settings::containsKey);
+        boolean isNeeded = config.getBoolean("http.encrypt")
+                || Stream.of(
+                                EXTENSIONS,
+                                ADMIN_LISTENERS,
+                                ResponseHeaders.KEY,
+                                "rest.listeners",
+                                "topic.tracking.allow.reset")
+                        .anyMatch(settings::containsKey);
         return isNeeded ? new WorkerRest(context, settings, config.data().resolve("run")) : null;
     }
 
@@ -97,8 +104,8 @@ public final class WorkerRest implements AutoCloseable {
                 if (!url.matches("https?://.*:\\d+")) {
                     throw new IOException(key + ": " + url + " is not http://HOST:PORT or https://HOST:PORT");
                 }
-                WorkerTls listenerTls = url.startsWith(HTTPS) ? WorkerTls.of(settings, (isAdmin ? "admin." : "") + TLS_PREFIX)
-                        : null;
+                WorkerTls listenerTls =
+                        url.startsWith(HTTPS) ? WorkerTls.of(settings, (isAdmin ? "admin." : "") + TLS_PREFIX) : null;
                 String address = url.substring(url.indexOf("://") + "://".length());
                 listeners.add(HttpListener.open(context, address, maxBodyBytes, door(listenerTls, isAdmin)));
                 LOG.info("{} also at {}", isAdmin ? "/admin" : "REST interface", url);
@@ -107,29 +114,40 @@ public final class WorkerRest implements AutoCloseable {
     }
 
     private Door door(WorkerTls encryption, boolean isAdmin) {
-        Filter filter = new WorkerFilter(login, responseHeaders,
-                uri -> restrict(Target.of(publicUrl.local(uri)).path(), isAdmin), new PeerNodes(context)::cluster);
-        return new Door(RestAuthorizer.UNSECURED, encryption == null ? null : encryption.server(), publicUrl,
+        Filter filter = new WorkerFilter(
+                login,
+                responseHeaders,
+                uri -> restrict(Target.of(publicUrl.local(uri)).path(), isAdmin),
+                new PeerNodes(context)::cluster);
+        return new Door(
+                RestAuthorizer.UNSECURED,
+                encryption == null ? null : encryption.server(),
+                publicUrl,
                 new Policy(filter, encryption, tls, tokens));
     }
 
     private void restrict(List<String> path, boolean isAdminListener) {
         boolean isAdminPath = !path.isEmpty() && path.getFirst().equals("admin");
         if (settings.containsKey(ADMIN_LISTENERS) && isAdminPath != isAdminListener) {
-            throw new HttpError(404, "this listener does not serve /" + String.join("/", path) + "; see "
-                    + ADMIN_LISTENERS);
+            throw new HttpError(
+                    404, "this listener does not serve /" + String.join("/", path) + "; see " + ADMIN_LISTENERS);
         }
-        if ("false".equals(settings.get("topic.tracking.allow.reset")) && path.size() == 4
-                && path.getFirst().equals("connectors") && path.subList(2, 4).equals(List.of("topics", "reset"))) {
+        if ("false".equals(settings.get("topic.tracking.allow.reset"))
+                && path.size() == 4
+                && path.getFirst().equals("connectors")
+                && path.subList(2, 4).equals(List.of("topics", "reset"))) {
             throw new HttpError(403, "Topic tracking reset is disabled.");
         }
     }
 
     /** This class loader also sees the worker's own classes, which the launcher attaches to the Kafka bundle. */
     private ClassLoader kafkaClassLoader() throws IOException {
-        return Stream.of(context.getBundles()).filter(bundle -> KAFKA_BUNDLE.equals(bundle.getSymbolicName()))
-                .findFirst().orElseThrow(() -> new IOException("the bundle " + KAFKA_BUNDLE + " is missing"))
-                .adapt(BundleWiring.class).getClassLoader();
+        return Stream.of(context.getBundles())
+                .filter(bundle -> KAFKA_BUNDLE.equals(bundle.getSymbolicName()))
+                .findFirst()
+                .orElseThrow(() -> new IOException("the bundle " + KAFKA_BUNDLE + " is missing"))
+                .adapt(BundleWiring.class)
+                .getClassLoader();
     }
 
     private static String writeSecret(Path file) throws IOException {
@@ -143,8 +161,10 @@ public final class WorkerRest implements AutoCloseable {
     }
 
     private List<String> list(String key) {
-        return Stream.of(settings.getOrDefault(key, "").split(",")).map(String::strip)
-                .filter(item -> !item.isEmpty()).toList();
+        return Stream.of(settings.getOrDefault(key, "").split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
     }
 
     @Override

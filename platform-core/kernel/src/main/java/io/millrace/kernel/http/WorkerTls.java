@@ -36,10 +36,22 @@ final class WorkerTls {
     private static final String PROTOCOLS = "ssl.enabled.protocols";
     private static final String CIPHERS = "ssl.cipher.suites";
     private static final String IDENTIFICATION = "ssl.endpoint.identification.algorithm";
-    private static final Set<String> KEYS = Set.of("ssl.keystore.location", "ssl.keystore.password",
-            "ssl.keystore.type", "ssl.key.password", "ssl.truststore.location", "ssl.truststore.password",
-            "ssl.truststore.type", "ssl.protocol", "ssl.provider", "ssl.keymanager.algorithm",
-            "ssl.trustmanager.algorithm", "ssl.secure.random.implementation", CLIENT_AUTH, PROTOCOLS, CIPHERS,
+    private static final Set<String> KEYS = Set.of(
+            "ssl.keystore.location",
+            "ssl.keystore.password",
+            "ssl.keystore.type",
+            "ssl.key.password",
+            "ssl.truststore.location",
+            "ssl.truststore.password",
+            "ssl.truststore.type",
+            "ssl.protocol",
+            "ssl.provider",
+            "ssl.keymanager.algorithm",
+            "ssl.trustmanager.algorithm",
+            "ssl.secure.random.implementation",
+            CLIENT_AUTH,
+            PROTOCOLS,
+            CIPHERS,
             IDENTIFICATION);
 
     private final String prefix;
@@ -59,14 +71,16 @@ final class WorkerTls {
             KeyStore keys = store(KEYSTORE);
             KeyManager[] keyManagers = keyManagers(keys);
             // Without a trust store a worker trusts its own key store, and not the JDK's public CAs.
-            TrustManager[] trust = trustManagers(get(TRUSTSTORE + ".location", "").isEmpty() ? keys : store(TRUSTSTORE));
+            TrustManager[] trust =
+                    trustManagers(get(TRUSTSTORE + ".location", "").isEmpty() ? keys : store(TRUSTSTORE));
             this.server = context(keyManagers, trust);
             boolean checksHost = !settings.getOrDefault(IDENTIFICATION, "https").isBlank();
-            this.client = checksHost ? server
+            this.client = checksHost
+                    ? server
                     : context(keyManagers, new TrustManager[] {new AnyHost((X509TrustManager) trust[0])});
         } catch (GeneralSecurityException e) {
-            throw new IOException("the settings " + prefix + "ssl.* of the HTTPS listener cannot be used: "
-                    + e.getMessage(), e);
+            throw new IOException(
+                    "the settings " + prefix + "ssl.* of the HTTPS listener cannot be used: " + e.getMessage(), e);
         }
         requireSupported(PROTOCOLS, server.getSupportedSSLParameters().getProtocols());
         requireSupported(CIPHERS, server.getSupportedSSLParameters().getCipherSuites());
@@ -113,10 +127,12 @@ final class WorkerTls {
             parameters.setWantClientAuth(clientAuth.equals("requested"));
         }
         if (!list(PROTOCOLS).isEmpty()) {
-            parameters.setProtocols(supported(PROTOCOLS, server.getSupportedSSLParameters().getProtocols()));
+            parameters.setProtocols(
+                    supported(PROTOCOLS, server.getSupportedSSLParameters().getProtocols()));
         }
         if (!list(CIPHERS).isEmpty()) {
-            parameters.setCipherSuites(supported(CIPHERS, server.getSupportedSSLParameters().getCipherSuites()));
+            parameters.setCipherSuites(
+                    supported(CIPHERS, server.getSupportedSSLParameters().getCipherSuites()));
         }
     }
 
@@ -142,8 +158,10 @@ final class WorkerTls {
             store.load(in, password == null ? null : password.toCharArray());
             return store;
         } catch (IOException | GeneralSecurityException e) {
-            throw new IOException(prefix + kind + ".location=" + location + " cannot be read (" + e
-                    + "); check the path, " + prefix + kind + ".password and " + prefix + kind + ".type", e);
+            throw new IOException(
+                    prefix + kind + ".location=" + location + " cannot be read (" + e + "); check the path, " + prefix
+                            + kind + ".password and " + prefix + kind + ".type",
+                    e);
         }
     }
 
@@ -155,8 +173,8 @@ final class WorkerTls {
         if (!hasKey) {
             throw new GeneralSecurityException("the key store holds no private key");
         }
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(
-                get("ssl.keymanager.algorithm", KeyManagerFactory.getDefaultAlgorithm()));
+        KeyManagerFactory factory =
+                KeyManagerFactory.getInstance(get("ssl.keymanager.algorithm", KeyManagerFactory.getDefaultAlgorithm()));
         String password = settings.getOrDefault("ssl.key.password", settings.getOrDefault(KEYSTORE + ".password", ""));
         factory.init(keys, password.toCharArray());
         return factory.getKeyManagers();
@@ -173,8 +191,8 @@ final class WorkerTls {
         String protocol = get("ssl.protocol", "TLSv1.3");
         String provider = get("ssl.provider", "");
         String random = get("ssl.secure.random.implementation", "");
-        SSLContext context = provider.isEmpty() ? SSLContext.getInstance(protocol)
-                : SSLContext.getInstance(protocol, provider);
+        SSLContext context =
+                provider.isEmpty() ? SSLContext.getInstance(protocol) : SSLContext.getInstance(protocol, provider);
         context.init(keys, trust, random.isEmpty() ? null : SecureRandom.getInstance(random));
         return context;
     }
@@ -185,7 +203,10 @@ final class WorkerTls {
     }
 
     private List<String> list(String key) {
-        return Stream.of(get(key, "").split(",")).map(String::strip).filter(item -> !item.isEmpty()).toList();
+        return Stream.of(get(key, "").split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
     }
 
     /** Checks the certificate chain and not the host name, which the JDK's HTTP client would always check. */

@@ -33,7 +33,8 @@ final class PluginFileFetcher {
      * @throws IOException if no live node has the file; the message lists the nodes
      */
     Path get(Build build, Path directory) throws IOException, InterruptedException {
-        Path file = Files.createDirectories(directory).resolve(Path.of(build.file()).getFileName());
+        Path file =
+                Files.createDirectories(directory).resolve(Path.of(build.file()).getFileName());
         Optional<Path> local = store.content(build.content());
         if (local.isPresent()) {
             return Files.copy(local.get(), file);
@@ -55,7 +56,8 @@ final class PluginFileFetcher {
         try (OutputStream out = Files.newOutputStream(file)) {
             for (long from = 0; from < build.size(); ) {
                 String target = "/plugins/files/" + build.content() + "?from=" + from;
-                HttpResponse<byte[]> chunk = peers.call(node, "GET", target, Map.of(), BodyPublishers.noBody(), CHUNK_TIMEOUT);
+                HttpResponse<byte[]> chunk =
+                        peers.call(node, "GET", target, Map.of(), BodyPublishers.noBody(), CHUNK_TIMEOUT);
                 if (chunk.statusCode() != 200 || chunk.body().length == 0) {
                     throw new IOException(PeerNodes.name(node) + " does not have it");
                 }
@@ -65,7 +67,8 @@ final class PluginFileFetcher {
         }
         String sha256 = StagedPlugin.sha256(file);
         if (!sha256.equals(build.content())) {
-            throw new IOException(PeerNodes.name(node) + " sent a file with SHA-256 " + sha256 + ", expected " + build.content());
+            throw new IOException(
+                    PeerNodes.name(node) + " sent a file with SHA-256 " + sha256 + ", expected " + build.content());
         }
     }
 }

@@ -41,7 +41,10 @@ final class PluginReconciler {
     }
 
     private boolean isInstalled(Build build) {
-        return store.state().version(name, build.version()).filter(build::matches).isPresent();
+        return store.state()
+                .version(name, build.version())
+                .filter(build::matches)
+                .isPresent();
     }
 
     void run() throws PluginException {
@@ -74,8 +77,12 @@ final class PluginReconciler {
     /** Rolls back to the version that shipped with the distribution. */
     private void restoreShipped(StoredPlugin stored) throws PluginException {
         if (stored == null || stored.origin() == Origin.OPERATOR) {
-            StoredPlugin shipped = store.kept(name).stream().filter(plugin -> plugin.origin() == Origin.SHIPPED).findFirst()
-                    .orElseThrow(() -> new PluginException("the version that shipped with this node is no longer retained; update the plugin from a file"));
+            StoredPlugin shipped = store.kept(name).stream()
+                    .filter(plugin -> plugin.origin() == Origin.SHIPPED)
+                    .findFirst()
+                    .orElseThrow(() -> new PluginException(
+                            "the version that shipped with this node is no longer retained; update the plugin"
+                                    + " from a file"));
             installation.rollback(name, shipped.version());
         }
     }
@@ -83,7 +90,13 @@ final class PluginReconciler {
     private Delivery delivery(Build build) {
         Path file = files.get(build);
         // A version that is installed side by side may become the current one.
-        return file != null ? new Delivery(file, build.content(), build.signature(), TAG)
-                : new Delivery(store.content(store.state().version(name, build.version()).orElseThrow()), "", build.signature(), TAG);
+        return file != null
+                ? new Delivery(file, build.content(), build.signature(), TAG)
+                : new Delivery(
+                        store.content(
+                                store.state().version(name, build.version()).orElseThrow()),
+                        "",
+                        build.signature(),
+                        TAG);
     }
 }

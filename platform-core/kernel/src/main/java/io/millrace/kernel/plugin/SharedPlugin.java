@@ -27,14 +27,21 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
 
         static Build of(StoredPlugin plugin, Path content, long size) {
             boolean isUpload = !content.getFileName().toString().equals(plugin.file());
-            return new Build(plugin.version(), plugin.source(), isUpload ? plugin.source() : plugin.file().replaceFirst("\\.jar$", ""),
-                    isUpload ? content.getFileName().toString() : plugin.name() + "-" + plugin.version() + ".jar", size, plugin.signature());
+            return new Build(
+                    plugin.version(),
+                    plugin.source(),
+                    isUpload ? plugin.source() : plugin.file().replaceFirst("\\.jar$", ""),
+                    isUpload ? content.getFileName().toString() : plugin.name() + "-" + plugin.version() + ".jar",
+                    size,
+                    plugin.signature());
         }
 
         /** Whether the stored plugin is this build, on whichever node it was built, from the upload or the bundle. */
         boolean matches(StoredPlugin stored) {
             return stored.version().equals(version)
-                    && (stored.source().equals(source) || stored.source().equals(content) || stored.file().equals(content + ".jar"));
+                    && (stored.source().equals(source)
+                            || stored.source().equals(content)
+                            || stored.file().equals(content + ".jar"));
         }
     }
 
@@ -48,8 +55,11 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
         if (removed || stored == null) {
             return removed && stored == null;
         }
-        List<StoredPlugin> others = state.beside().stream().filter(plugin -> plugin.name().equals(name)).toList();
-        return (current == null ? stored.origin() == Origin.SHIPPED : current.matches(stored)) && others.size() == beside.size()
+        List<StoredPlugin> others = state.beside().stream()
+                .filter(plugin -> plugin.name().equals(name))
+                .toList();
+        return (current == null ? stored.origin() == Origin.SHIPPED : current.matches(stored))
+                && others.size() == beside.size()
                 && beside.stream().allMatch(build -> others.stream().anyMatch(build::matches));
     }
 }

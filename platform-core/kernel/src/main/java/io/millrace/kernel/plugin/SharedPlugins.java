@@ -41,9 +41,11 @@ public final class SharedPlugins implements HealthCheck {
 
     /** The kind of the replicated values, which are keyed by plugin name. */
     private static final String KIND = "plugin";
+
     private static final Logger LOG = LoggerFactory.getLogger(SharedPlugins.class);
     /** Later releases may add fields. */
-    private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     /** Covers a whole update, including the timeouts for stopping and starting connectors. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(90);
     /** A change reaches the nodes at slightly different times. */
@@ -64,9 +66,11 @@ public final class SharedPlugins implements HealthCheck {
     private final Lock changeLock;
     /** The number of unpublished local changes, by plugin name. */
     private final Map<String, Integer> unpublished = new ConcurrentHashMap<>();
+
     private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
     /** Serializes reconciliation, so that no file is downloaded twice. */
     private final ReentrantLock syncLock = new ReentrantLock();
+
     private final ReentrantLock signalLock = new ReentrantLock();
     private final Condition clusterChanged = signalLock.newCondition();
 
@@ -96,14 +100,18 @@ public final class SharedPlugins implements HealthCheck {
             publish(cluster, name);
         } catch (RuntimeException e) {
             LOG.warn("cannot publish the change of plugin {} to the other nodes, will retry: {}", name, e.getMessage());
-            return List.of("not yet published to the other nodes, which will apply the change once a quorum is available: " + e.getMessage());
+            return List.of(
+                    "not yet published to the other nodes, which will apply the change once a quorum is available: "
+                            + e.getMessage());
         }
         byte[] value = cluster.values(KIND).get(name);
         // A plugin name needs no URL encoding: it has only letters, digits, '.', '_' and '-'.
         String target = "/plugins/" + name + "/follow?value=" + digest(value == null ? new byte[0] : value);
         Map<Integer, String> errors = new ConcurrentSkipListMap<>();
         List<Thread> calls = peers.others().stream()
-                .map(node -> Thread.ofVirtual().start(() -> sync(node, target).ifPresent(error -> errors.put(node.id(), error)))).toList();
+                .map(node -> Thread.ofVirtual()
+                        .start(() -> sync(node, target).ifPresent(error -> errors.put(node.id(), error))))
+                .toList();
         try {
             for (Thread call : calls) {
                 call.join();
@@ -118,9 +126,14 @@ public final class SharedPlugins implements HealthCheck {
 
     private Optional<String> sync(ClusterNode node, String target) {
         try {
-            HttpResponse<byte[]> response = peers.call(node, "POST", target, Map.of(), BodyPublishers.noBody(), SYNC_TIMEOUT);
-            return response.statusCode() / 100 == 2 ? Optional.empty() : Optional.of("not applied on " + PeerNodes.name(node) + ": "
-                    + JSON.readTree(response.body()).path("message").asText("HTTP status " + response.statusCode()));
+            HttpResponse<byte[]> response =
+                    peers.call(node, "POST", target, Map.of(), BodyPublishers.noBody(), SYNC_TIMEOUT);
+            return response.statusCode() / 100 == 2
+                    ? Optional.empty()
+                    : Optional.of("not applied on " + PeerNodes.name(node) + ": "
+                            + JSON.readTree(response.body())
+                                    .path("message")
+                                    .asText("HTTP status " + response.statusCode()));
         } catch (IOException e) {
             return Optional.of("not applied on all nodes: " + e.getMessage() + "; that node will catch up when it can");
         } catch (InterruptedException e) {
@@ -187,7 +200,10 @@ public final class SharedPlugins implements HealthCheck {
         Map<String, byte[]> values = cluster.values(KIND);
         Set<String> toPublish = new HashSet<>(unpublished.keySet());
         DesiredState state = store.state();
-        state.plugins().values().stream().filter(plugin -> plugin.origin() == Origin.OPERATOR).map(StoredPlugin::name).forEach(toPublish::add);
+        state.plugins().values().stream()
+                .filter(plugin -> plugin.origin() == Origin.OPERATOR)
+                .map(StoredPlugin::name)
+                .forEach(toPublish::add);
         state.beside().stream().map(StoredPlugin::name).forEach(toPublish::add);
         toPublish.addAll(state.removed());
         toPublish.removeIf(name -> values.containsKey(name) && !unpublished.containsKey(name));
@@ -196,7 +212,10 @@ public final class SharedPlugins implements HealthCheck {
             try {
                 publish(cluster, name);
             } catch (RuntimeException e) {
-                LOG.warn("cannot publish the state of plugin {} to the other nodes, will retry: {}", name, e.getMessage());
+                LOG.warn(
+                        "cannot publish the state of plugin {} to the other nodes, will retry: {}",
+                        name,
+                        e.getMessage());
                 retry = true;
             }
         }
@@ -225,7 +244,8 @@ public final class SharedPlugins implements HealthCheck {
         try {
             while (!digest.equals(digest(cluster.values(KIND).getOrDefault(name, new byte[0]))) && remainingNanos > 0) {
                 // Waits in short steps, because the signal may have come just before the wait.
-                remainingNanos -= TimeUnit.MILLISECONDS.toNanos(100) - Math.max(0, clusterChanged.awaitNanos(TimeUnit.MILLISECONDS.toNanos(100)));
+                remainingNanos -= TimeUnit.MILLISECONDS.toNanos(100)
+                        - Math.max(0, clusterChanged.awaitNanos(TimeUnit.MILLISECONDS.toNanos(100)));
             }
         } finally {
             signalLock.unlock();
@@ -266,7 +286,8 @@ public final class SharedPlugins implements HealthCheck {
             changeLock.lock();
             try {
                 // The plugin may have changed during the download.
-                if (!unpublished.containsKey(name) && Arrays.equals(value, cluster.values(KIND).get(name))) {
+                if (!unpublished.containsKey(name)
+                        && Arrays.equals(value, cluster.values(KIND).get(name))) {
                     // Uses a separate thread, because plugin code can leave thread-local state behind.
                     OwnThread.call("plugin-sync", () -> {
                         reconciler.run();
@@ -279,7 +300,8 @@ public final class SharedPlugins implements HealthCheck {
             failures.remove(name);
             LOG.info("plugin {} is now in sync with the other nodes", name);
         } catch (PluginException | IOException e) {
-            Failure failure = new Failure(value, Objects.toString(e.getMessage(), e.toString()), e instanceof IOException);
+            Failure failure =
+                    new Failure(value, Objects.toString(e.getMessage(), e.toString()), e instanceof IOException);
             Failure previous = failures.put(name, failure);
             if (previous == null || !previous.reason.equals(failure.reason)) {
                 LOG.warn("plugin {} is out of sync with the other nodes: {}", name, failure.reason);
@@ -298,8 +320,14 @@ public final class SharedPlugins implements HealthCheck {
     @Override
     public List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        failures.forEach((name, failure) -> findings.add(new Finding("shared plugin", name, State.DEGRADED, "out of sync with the other nodes: "
-                + failure.reason + (failure.retriable ? "; will retry" : "; fix the cause, then update the plugin again on any node"))));
+        failures.forEach((name, failure) -> findings.add(new Finding(
+                "shared plugin",
+                name,
+                State.DEGRADED,
+                "out of sync with the other nodes: " + failure.reason
+                        + (failure.retriable
+                                ? "; will retry"
+                                : "; fix the cause, then update the plugin again on any node"))));
         return findings;
     }
 }

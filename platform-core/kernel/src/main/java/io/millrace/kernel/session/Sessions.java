@@ -30,8 +30,7 @@ public final class Sessions {
      * @param user  the user name, without the principal type
      * @param stamp the user's credential version at login; the session is invalid once it changes
      */
-    public record Session(String user, String stamp, long createdAt, long lastUsedAt) {
-    }
+    public record Session(String user, String stamp, long createdAt, long lastUsedAt) {}
 
     private final long idleTimeoutNanos;
     private final RandomGenerator random;
@@ -91,7 +90,9 @@ public final class Sessions {
 
     private static String id(String secret) {
         try {
-            return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
+            return Base64.getEncoder()
+                    .encodeToString(
+                            MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -31,6 +31,7 @@ class RestAuthorizerTest {
 
     @TempDir
     private Path run;
+
     private RestAuthorizer authorizer;
     private final Map<String, String> stamps = new HashMap<>();
 
@@ -59,7 +60,9 @@ class RestAuthorizerTest {
 
         @Override
         public boolean allows(String principal, String host, Wish action, String request) {
-            return principal.equals("User:root") || principal.equals("Platform:operator") || principal.equals("User:" + action.operation());
+            return principal.equals("User:root")
+                    || principal.equals("Platform:operator")
+                    || principal.equals("User:" + action.operation());
         }
 
         @Override
@@ -94,9 +97,18 @@ class RestAuthorizerTest {
     }
 
     private void request(Route route, String authorization) {
-        List<String> path = Stream.of(route.path().replace("*", "some").split("/")).filter(segment -> !segment.isEmpty()).toList();
-        Map<String, List<String>> query = route.query().isEmpty() ? Map.of() : Map.of(route.query().split("=")[0], List.of(route.query().split("=")[1]));
-        authorizer.authorize(route.method(), path, query, authorization == null ? Map.of() : Map.of("authorization", authorization), "127.0.0.1");
+        List<String> path = Stream.of(route.path().replace("*", "some").split("/"))
+                .filter(segment -> !segment.isEmpty())
+                .toList();
+        Map<String, List<String>> query = route.query().isEmpty()
+                ? Map.of()
+                : Map.of(route.query().split("=")[0], List.of(route.query().split("=")[1]));
+        authorizer.authorize(
+                route.method(),
+                path,
+                query,
+                authorization == null ? Map.of() : Map.of("authorization", authorization),
+                "127.0.0.1");
     }
 
     private static String basic(String user, String password) {
@@ -114,20 +126,26 @@ class RestAuthorizerTest {
             assertThatCode(() -> request(route, null)).doesNotThrowAnyException();
             return;
         }
-        assertThatThrownBy(() -> request(route, null)).isInstanceOfSatisfying(HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
+        assertThatThrownBy(() -> request(route, null))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
         if (route.permission() == Permission.AUTHENTICATED) {
             assertThatCode(() -> request(route, basic("nobody", "right"))).doesNotThrowAnyException();
             return;
         }
-        assertThatThrownBy(() -> request(route, basic("nobody", "right"))).isInstanceOfSatisfying(HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
-        assertThatCode(() -> request(route, basic(route.permission().action().operation(), "right"))).doesNotThrowAnyException();
+        assertThatThrownBy(() -> request(route, basic("nobody", "right")))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
+        assertThatCode(() -> request(route, basic(route.permission().action().operation(), "right")))
+                .doesNotThrowAnyException();
         assertThatCode(() -> request(route, basic("root", "right"))).doesNotThrowAnyException();
     }
 
     @Test
     void unlistedRoutesAreForAdministratorsOnly() {
         Route unknown = new Route("POST", "/connectors/some/surprise", "", Permission.ADMINISTER);
-        assertThatThrownBy(() -> request(unknown, basic("ALTER_CONFIGS", "right"))).isInstanceOf(HttpError.class);
+        assertThatThrownBy(() -> request(unknown, basic("ALTER_CONFIGS", "right")))
+                .isInstanceOf(HttpError.class);
         assertThatCode(() -> request(unknown, basic("ALTER", "right"))).doesNotThrowAnyException();
     }
 
@@ -145,45 +163,61 @@ class RestAuthorizerTest {
         assertThat(sessionHeaders.get("Set-Cookie")).contains("HttpOnly", "SameSite=Strict", "Secure");
         Map<String, String> headers = Map.of("cookie", "other=1; " + cookie(sessionHeaders));
         assertThat(browse("GET", "status", headers)).contains("User:DESCRIBE");
-        assertThatThrownBy(() -> browse("GET", "users", headers)).isInstanceOfSatisfying(HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
+        assertThatThrownBy(() -> browse("GET", "users", headers))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
         stamps.put("DESCRIBE", "another");
-        assertThatThrownBy(() -> browse("GET", "status", headers)).isInstanceOfSatisfying(HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
+        assertThatThrownBy(() -> browse("GET", "status", headers))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
 
         Map<String, String> again = Map.of("cookie", cookie(authorizer.beginSession("DESCRIBE", "right", "127.0.0.1")));
         assertThat(browse("GET", "status", again)).contains("User:DESCRIBE");
         authorizer.endSession(again);
         assertThatThrownBy(() -> browse("GET", "status", again)).isInstanceOf(HttpError.class);
-        assertThatThrownBy(() -> authorizer.beginSession("DESCRIBE", "wrong", "127.0.0.1")).isInstanceOf(HttpError.class);
+        assertThatThrownBy(() -> authorizer.beginSession("DESCRIBE", "wrong", "127.0.0.1"))
+                .isInstanceOf(HttpError.class);
     }
 
     @Test
     void aModifyingRequestWithASessionNeedsAnOrigin() {
         String cookie = cookie(authorizer.beginSession("root", "right", "127.0.0.1"));
-        assertThatThrownBy(() -> browse("DELETE", "plugins/some", Map.of("cookie", cookie))).isInstanceOfSatisfying(HttpError.class,
-                e -> assertThat(e.status()).isEqualTo(403));
+        assertThatThrownBy(() -> browse("DELETE", "plugins/some", Map.of("cookie", cookie)))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
         // The listener checks the origin's value earlier.
-        assertThatCode(() -> browse("DELETE", "plugins/some", Map.of("cookie", cookie, "origin", "https://localhost:8083"))).doesNotThrowAnyException();
+        assertThatCode(() ->
+                        browse("DELETE", "plugins/some", Map.of("cookie", cookie, "origin", "https://localhost:8083")))
+                .doesNotThrowAnyException();
     }
 
     @Test
     void aTokenAuthenticatesLikeAPassword() {
         Route status = new Route("GET", "/status", "", Permission.VIEW);
         assertThatCode(() -> request(status, "Bearer of-DESCRIBE")).doesNotThrowAnyException();
-        assertThatThrownBy(() -> request(status, "Bearer of-nobody")).isInstanceOfSatisfying(HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
+        assertThatThrownBy(() -> request(status, "Bearer of-nobody"))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
     }
 
     @Test
     void aWrongPasswordIsRejected() {
         Route status = new Route("GET", "/status", "", Permission.VIEW);
-        for (String wrong : List.of(basic("root", "wrong"), "Basic !", "Basic cm9vdA==", "Digest x", "Bearer x", "Bearer ")) {
-            assertThatThrownBy(() -> request(status, wrong)).as(wrong).isInstanceOfSatisfying(HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
+        for (String wrong :
+                List.of(basic("root", "wrong"), "Basic !", "Basic cm9vdA==", "Digest x", "Bearer x", "Bearer ")) {
+            assertThatThrownBy(() -> request(status, wrong))
+                    .as(wrong)
+                    .isInstanceOfSatisfying(
+                            HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
         }
     }
 
     @Test
     void theSecretInTheDataDirectoryAuthenticatesTheOperator() throws IOException {
         Path secret = run.resolve("rest.secret");
-        assertThatCode(() -> request(new Route("POST", "/plugins", "", Permission.ADMINISTER), "Bearer " + Files.readString(secret))).doesNotThrowAnyException();
+        assertThatCode(() -> request(
+                        new Route("POST", "/plugins", "", Permission.ADMINISTER), "Bearer " + Files.readString(secret)))
+                .doesNotThrowAnyException();
         assertThat(Files.getPosixFilePermissions(secret)).hasToString("[OWNER_READ, OWNER_WRITE]");
     }
 }

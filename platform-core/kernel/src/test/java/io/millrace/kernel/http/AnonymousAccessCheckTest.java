@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class AnonymousAccessCheckTest {
 
     private static boolean isRemotelyReachable(String listen) {
-        return AnonymousAccessCheck.isRemotelyReachable(ListenAddress.parse("http.listen", listen).socketAddresses());
+        return AnonymousAccessCheck.isRemotelyReachable(
+                ListenAddress.parse("http.listen", listen).socketAddresses());
     }
 
     @Test
@@ -25,13 +26,19 @@ class AnonymousAccessCheckTest {
 
     @Test
     void aNewNodeRejectsAnonymousRemoteAccessUnlessAllowed() throws IOException {
-        assertThatThrownBy(() -> AnonymousAccessCheck.of("0.0.0.0:8083", false, false)).isInstanceOf(IOException.class)
+        assertThatThrownBy(() -> AnonymousAccessCheck.of("0.0.0.0:8083", false, false))
+                .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("http.listen=0.0.0.0:8083", "millrace secure", "allow.anonymous=true");
-        assertThat(AnonymousAccessCheck.of("0.0.0.0:8083", true, false).findings()).isEmpty();
+        assertThat(AnonymousAccessCheck.of("0.0.0.0:8083", true, false).findings())
+                .isEmpty();
     }
 
     @Test
     void anExistingNodeStartsAndReportsTheProblem() throws IOException {
-        assertThat(AnonymousAccessCheck.of("0.0.0.0:8083", false, true).findings()).singleElement().extracting(Finding::detail).asString().contains("without authentication");
+        assertThat(AnonymousAccessCheck.of("0.0.0.0:8083", false, true).findings())
+                .singleElement()
+                .extracting(Finding::detail)
+                .asString()
+                .contains("without authentication");
     }
 }

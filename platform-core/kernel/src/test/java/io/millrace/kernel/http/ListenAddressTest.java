@@ -18,6 +18,7 @@ class ListenAddressTest {
         "0.0.0.0, fd00::7, [fd00::7]:8083",
     })
     void aWildcardListenerPublishesTheAdvertisedHost(String bound, String host, String published) {
-        assertThat(ListenAddress.text(new InetSocketAddress(InetAddress.ofLiteral(bound), 8083), host)).isEqualTo(published);
+        assertThat(ListenAddress.text(new InetSocketAddress(InetAddress.ofLiteral(bound), 8083), host))
+                .isEqualTo(published);
     }
 }

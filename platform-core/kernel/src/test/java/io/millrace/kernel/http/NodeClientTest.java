@@ -30,8 +30,10 @@ class NodeClientTest {
     /** The OS still accepts connections for a paused process. */
     @Test
     void aRequestToAPausedNodeFailsLongBeforeTheTimeout() throws Exception {
-        try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress()); NodeClient client = new NodeClient(null, Duration.ofMillis(100), Duration.ofMillis(100))) {
-            assertThatThrownBy(() -> send(client, paused.getLocalPort())).isInstanceOf(IOException.class)
+        try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                NodeClient client = new NodeClient(null, Duration.ofMillis(100), Duration.ofMillis(100))) {
+            assertThatThrownBy(() -> send(client, paused.getLocalPort()))
+                    .isInstanceOf(IOException.class)
                     .hasMessage("node 2 stopped responding at 127.0.0.1:" + paused.getLocalPort());
         }
     }
@@ -40,7 +42,8 @@ class NodeClientTest {
     void aSlowNodeIsAwaitedWhileItRespondsToProbes() throws Exception {
         CountDownLatch probes = new CountDownLatch(3);
         HttpServer slow = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor(); NodeClient client = new NodeClient(null, Duration.ofMillis(20), Duration.ofSeconds(20))) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                NodeClient client = new NodeClient(null, Duration.ofMillis(20), Duration.ofSeconds(20))) {
             slow.setExecutor(threads);
             slow.createContext("/", exchange -> {
                 probes.countDown();

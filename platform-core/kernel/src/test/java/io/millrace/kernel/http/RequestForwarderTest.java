@@ -44,13 +44,19 @@ class RequestForwarderTest {
     @BeforeEach
     void start() throws Exception {
         for (int id = 1; id <= 2; id++) {
-            Framework framework = new FrameworkFactory().newFramework(Map.of("org.osgi.framework.storage", temp.resolve("cache" + id).toString()));
+            Framework framework = new FrameworkFactory()
+                    .newFramework(Map.of(
+                            "org.osgi.framework.storage",
+                            temp.resolve("cache" + id).toString()));
             framework.start();
             frameworks.add(framework);
             listeners.add(HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", MAX_BODY_BYTES));
             framework.getBundleContext().registerService(HttpResource.class, new Painting(id), null);
             cluster.join(id, framework.getBundleContext());
-            cluster.put(PeerNodes.ADDRESSES, Integer.toString(id), listeners.getLast().address().getBytes(StandardCharsets.UTF_8));
+            cluster.put(
+                    PeerNodes.ADDRESSES,
+                    Integer.toString(id),
+                    listeners.getLast().address().getBytes(StandardCharsets.UTF_8));
         }
         cluster.setLeader("painting", 2);
     }
@@ -82,14 +88,19 @@ class RequestForwarderTest {
         public HttpAnswer handle(HttpCall call) throws IOException {
             try (InputStream body = call.body()) {
                 String echo = "node " + node + ": " + call.method() + " " + call.path() + " " + call.query() + " "
-                        + call.headers().get("content-type") + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                return new HttpAnswer(202, Map.of("Content-Type", "text/x-echo", "Location", "/pictures/1"), echo.getBytes(StandardCharsets.UTF_8));
+                        + call.headers().get("content-type") + " "
+                        + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+                return new HttpAnswer(
+                        202,
+                        Map.of("Content-Type", "text/x-echo", "Location", "/pictures/1"),
+                        echo.getBytes(StandardCharsets.UTF_8));
             }
         }
     }
 
     private HttpRequest.Builder first(String target) {
-        return HttpRequest.newBuilder(URI.create("http://" + listeners.getFirst().address() + target));
+        return HttpRequest.newBuilder(
+                URI.create("http://" + listeners.getFirst().address() + target));
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
@@ -98,7 +109,8 @@ class RequestForwarderTest {
 
     @Test
     void requestsAreForwardedToTheLeader() throws Exception {
-        HttpResponse<String> response = send(first("/pictures/a%2Fb?size=x%20y&size=2").method("PATCH", BodyPublishers.ofString("grün"))
+        HttpResponse<String> response = send(first("/pictures/a%2Fb?size=x%20y&size=2")
+                .method("PATCH", BodyPublishers.ofString("grün"))
                 .header("Content-Type", "text/x-colour"));
         assertThat(response.body()).isEqualTo("node 2: PATCH [pictures, a/b] {size=[x y, 2]} text/x-colour grün");
         assertThat(response.statusCode()).isEqualTo(202);
@@ -106,7 +118,9 @@ class RequestForwarderTest {
         assertThat(response.headers().firstValue("location")).hasValue("/pictures/1");
         assertThat(response.headers().allValues("date")).hasSize(1);
         assertThat(send(first("/pictures")).body()).startsWith("node 2: GET [pictures]");
-        assertThat(send(first("/pictures").method("HEAD", BodyPublishers.noBody())).statusCode()).isEqualTo(202);
+        assertThat(send(first("/pictures").method("HEAD", BodyPublishers.noBody()))
+                        .statusCode())
+                .isEqualTo(202);
         cluster.setLeader("painting", 1);
         assertThat(send(first("/pictures")).body()).startsWith("node 1: ");
     }
@@ -114,39 +128,62 @@ class RequestForwarderTest {
     @Test
     void aChunkedBodyIsStreamedAndAnOversizedOneIsRejectedByTheFirstNode() throws Exception {
         byte[] full = new byte[MAX_BODY_BYTES];
-        assertThat(send(first("/pictures").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(full)))).statusCode()).isEqualTo(202);
+        assertThat(send(first("/pictures").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(full))))
+                        .statusCode())
+                .isEqualTo(202);
         byte[] large = new byte[MAX_BODY_BYTES + 1];
-        assertThat(send(first("/pictures").POST(BodyPublishers.ofByteArray(large))).statusCode()).isEqualTo(413);
-        assertThat(send(first("/pictures").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large)))).statusCode()).isEqualTo(413);
+        assertThat(send(first("/pictures").POST(BodyPublishers.ofByteArray(large)))
+                        .statusCode())
+                .isEqualTo(413);
+        assertThat(send(first("/pictures").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large))))
+                        .statusCode())
+                .isEqualTo(413);
     }
 
     @Test
     void crossOriginRequestsAreDeniedByTheFirstNode() throws Exception {
-        assertThat(send(first("/pictures").header("Origin", "http://evil.example")).statusCode()).isEqualTo(403);
-        assertThat(send(first("/pictures").header("Origin", "http://" + listeners.getFirst().address())).statusCode()).isEqualTo(202);
+        assertThat(send(first("/pictures").header("Origin", "http://evil.example"))
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(send(first("/pictures")
+                                .header(
+                                        "Origin",
+                                        "http://" + listeners.getFirst().address()))
+                        .statusCode())
+                .isEqualTo(202);
     }
 
     @Test
     void anUnavailableLeaderIsReportedWithTheFix() throws Exception {
         cluster.setLeader("painting", 1);
         cluster.setLive(1, false);
-        assertUnavailable(send(first("/pictures")), "node 1 (node1:9092) is the leader for 'painting' but cannot reach the other nodes", "start the nodes");
+        assertUnavailable(
+                send(first("/pictures")),
+                "node 1 (node1:9092) is the leader for 'painting' but cannot reach the other nodes",
+                "start the nodes");
         cluster.setLive(1, true);
         cluster.setLeader("painting", 2);
         listeners.getLast().close();
-        assertUnavailable(send(first("/pictures")), "node 2 (node2:9092) is unreachable at " + listeners.getLast().address(), "try again");
+        assertUnavailable(
+                send(first("/pictures")),
+                "node 2 (node2:9092) is unreachable at " + listeners.getLast().address(),
+                "try again");
     }
 
     @Test
     void aRequestIsForwardedOnlyOnce() throws Exception {
         HttpResponse<String> second = send(first("/pictures").header("Millrace-Node", "test-cluster/1"));
-        assertUnavailable(second, "node 1 received a forwarded request", "the leader is node 2 (node2:9092)", "try again");
+        assertUnavailable(
+                second, "node 1 received a forwarded request", "the leader is node 2 (node2:9092)", "try again");
     }
 
     @Test
     void anAddressThatPointsToTheWrongNodeIsReported() throws Exception {
         cluster.put(PeerNodes.ADDRESSES, "2", listeners.getFirst().address().getBytes(StandardCharsets.UTF_8));
-        assertUnavailable(send(first("/pictures")), "this request is for node 2 of its cluster but reached node 1", "http.listen");
+        assertUnavailable(
+                send(first("/pictures")),
+                "this request is for node 2 of its cluster but reached node 1",
+                "http.listen");
     }
 
     private static void assertUnavailable(HttpResponse<String> response, String... parts) {

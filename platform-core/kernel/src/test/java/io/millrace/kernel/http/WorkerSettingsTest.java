@@ -25,7 +25,8 @@ class WorkerSettingsTest {
 
     private JaasLogin login(String jaas) throws Exception {
         Path file = Files.writeString(directory.resolve("jaas.conf"), jaas);
-        return new JaasLogin(Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri())),
+        return new JaasLogin(
+                Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri())),
                 getClass().getClassLoader());
     }
 
@@ -57,7 +58,7 @@ class WorkerSettingsTest {
         assertThatThrownBy(() -> WorkerTls.of(Map.of("ssl.keystore.location", "/absent"), PREFIX))
                 .hasMessageStartingWith("ssl.keystore.location=/absent");
         assertThatThrownBy(() -> WorkerTls.of(
-                Map.of("ssl.keystore.location", "/absent", PREFIX + "ssl.client.auth", "none"), PREFIX))
+                        Map.of("ssl.keystore.location", "/absent", PREFIX + "ssl.client.auth", "none"), PREFIX))
                 .hasMessageContaining("has no certificate");
     }
 
@@ -65,7 +66,8 @@ class WorkerSettingsTest {
     void responseHeadersAreReadAsKafkaConnectReadsThem() throws IOException {
         Headers headers = new Headers();
         new ResponseHeaders("add X-XSS-Protection: 1; mode=block, \"set Cache-Control: no-cache, no-store\","
-                + " setDate Expires: 86400000").addTo(headers, Instant.EPOCH);
+                        + " setDate Expires: 86400000")
+                .addTo(headers, Instant.EPOCH);
         assertThat(headers.getFirst("X-XSS-Protection")).isEqualTo("1; mode=block");
         assertThat(headers.getFirst("Cache-Control")).isEqualTo("no-cache, no-store");
         assertThat(headers.getFirst("Expires")).isEqualTo("Fri, 02 Jan 1970 00:00:00 GMT");

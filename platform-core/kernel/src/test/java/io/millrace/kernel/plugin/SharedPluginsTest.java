@@ -44,15 +44,26 @@ class SharedPluginsTest {
         }
 
         List<String> versions() {
-            return plugins().list().stream().map(plugin -> plugin.name() + " " + plugin.version()).toList();
+            return plugins().list().stream()
+                    .map(plugin -> plugin.name() + " " + plugin.version())
+                    .toList();
         }
     }
 
     private Node start(int id, PluginRules rules) throws Exception {
         Platform platform = Platform.in(temp.resolve("node" + id), rules);
         HttpListener http = HttpListener.open(platform.framework.getBundleContext(), "127.0.0.1:0", 1000);
-        platform.framework.getBundleContext().registerService(HttpResource.class,
-                new PluginsResource(platform.plugins, platform.plugins.retired(), temp.resolve("uploads" + id), temp, MAX_PLUGIN_BYTES), null);
+        platform.framework
+                .getBundleContext()
+                .registerService(
+                        HttpResource.class,
+                        new PluginsResource(
+                                platform.plugins,
+                                platform.plugins.retired(),
+                                temp.resolve("uploads" + id),
+                                temp,
+                                MAX_PLUGIN_BYTES),
+                        null);
         Node node = new Node(platform, http);
         nodes.add(node);
         cluster.join(id, platform.framework.getBundleContext());
@@ -102,10 +113,13 @@ class SharedPluginsTest {
         Path file = PluginJar.plain().with(Platform.class).writeTo(temp.resolve("connect-greeter-1.2.3.jar"));
         first.plugins().install(file);
         assertThat(second.versions()).containsExactly("connect-greeter 1.2.3");
-        first.plugins().update("connect-greeter", PluginJar.plain().with(Node.class).writeTo(temp.resolve("other-2.0.jar")));
+        first.plugins()
+                .update("connect-greeter", PluginJar.plain().with(Node.class).writeTo(temp.resolve("other-2.0.jar")));
         assertThat(second.versions()).containsExactly("connect-greeter 2.0.0");
         assertThat(first.plugins().shared().sync()).isFalse();
-        assertThat(first.plugins().history("connect-greeter")).as("the originating node does not apply its own change again").hasSize(2);
+        assertThat(first.plugins().history("connect-greeter"))
+                .as("the originating node does not apply its own change again")
+                .hasSize(2);
     }
 
     @Test
@@ -118,7 +132,9 @@ class SharedPluginsTest {
         assertThat(second.versions()).containsExactly("greeter 1.0.0");
         cluster.setLive(2, false);
         Path baker = PluginJar.bundle("baker", "1.0.0").writeTo(temp.resolve("baker.jar"));
-        assertThat(first.plugins().install(baker).detail()).as("an offline node is not waited for").isEmpty();
+        assertThat(first.plugins().install(baker).detail())
+                .as("an offline node is not waited for")
+                .isEmpty();
         first.plugins().remove("greeter");
         assertThat(second.versions()).containsExactly("greeter 1.0.0");
         cluster.setLive(2, true);
@@ -149,15 +165,22 @@ class SharedPluginsTest {
         Node strict = start(2, new PluginRules(3, 5_000, "require", keys));
         Path file = PluginJar.plain().with(Platform.class).writeTo(temp.resolve("sink-1.0.0.jar"));
         PluginInfo unsigned = first.plugins().install(file);
-        assertThat(unsigned.detail()).startsWith("not applied on node 2 (node2:9092): plugin file sink-1.0.0.jar is not signed");
+        assertThat(unsigned.detail())
+                .startsWith("not applied on node 2 (node2:9092): plugin file sink-1.0.0.jar is not signed");
         assertThat(strict.versions()).isEmpty();
-        assertThat(strict.plugins().shared().findings()).extracting(Finding::name).containsExactly("sink");
+        assertThat(strict.plugins().shared().findings())
+                .extracting(Finding::name)
+                .containsExactly("sink");
         first.plugins().remove("sink");
         assertThat(strict.plugins().shared().findings()).isEmpty();
 
-        Files.writeString(keys.resolve("acme.pub"), "-----BEGIN PUBLIC KEY-----\n" + Base64.getEncoder().encodeToString(acme.getPublic().getEncoded())
-                + "\n-----END PUBLIC KEY-----\n");
-        PluginInfo signed = first.plugins().install(new Delivery(file, "", signature(acme, StagedPlugin.sha256(file)), ""));
+        Files.writeString(
+                keys.resolve("acme.pub"),
+                "-----BEGIN PUBLIC KEY-----\n"
+                        + Base64.getEncoder().encodeToString(acme.getPublic().getEncoded())
+                        + "\n-----END PUBLIC KEY-----\n");
+        PluginInfo signed =
+                first.plugins().install(new Delivery(file, "", signature(acme, StagedPlugin.sha256(file)), ""));
         assertThat(signed.detail()).isEmpty();
         assertThat(strict.versions()).containsExactly("sink 1.0.0");
     }
@@ -166,8 +189,12 @@ class SharedPluginsTest {
         Signature signer = Signature.getInstance("Ed25519");
         signer.initSign(key.getPrivate());
         signer.update(("millrace-plugin-v1 " + source).getBytes(StandardCharsets.US_ASCII));
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key.getPublic().getEncoded()), 0, 8) + ":"
-                + Base64.getEncoder().encodeToString(signer.sign());
+        return HexFormat.of()
+                        .formatHex(
+                                MessageDigest.getInstance("SHA-256")
+                                        .digest(key.getPublic().getEncoded()),
+                                0,
+                                8) + ":" + Base64.getEncoder().encodeToString(signer.sign());
     }
 
     @Test

@@ -36,9 +36,13 @@ class SessionsTest {
             if (random.nextInt(20) == 0) {
                 sessions.end(secrets.get(index));
                 used.set(index, now - IDLE - 1);
-                assertThat(sessions.find(secrets.get(index), now)).as("seed %d", seed).isEmpty();
+                assertThat(sessions.find(secrets.get(index), now))
+                        .as("seed %d", seed)
+                        .isEmpty();
             } else {
-                assertThat(sessions.find(secrets.get(index), now).isPresent()).as("seed %d", seed).isEqualTo(isFresh);
+                assertThat(sessions.find(secrets.get(index), now).isPresent())
+                        .as("seed %d", seed)
+                        .isEqualTo(isFresh);
                 used.set(index, isFresh ? now : now - IDLE - 1);
             }
         }

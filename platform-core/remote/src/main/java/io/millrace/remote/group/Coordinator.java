@@ -64,9 +64,23 @@ final class Coordinator extends AbstractCoordinator {
     private final int sessionMs;
     private long lastContactMs;
 
-    private Coordinator(ClusterSettings cluster, ConsumerNetworkClient network, Metrics metrics, RebalanceListener listener) {
-        super(new GroupRebalanceConfig(cluster.sessionMs(), cluster.rebalanceMs(), cluster.heartbeatMs(), cluster.group(), Optional.empty(), null,
-                RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS), new LogContext("[group " + cluster.group() + "] "), network, metrics, "millrace", Time.SYSTEM);
+    private Coordinator(
+            ClusterSettings cluster, ConsumerNetworkClient network, Metrics metrics, RebalanceListener listener) {
+        super(
+                new GroupRebalanceConfig(
+                        cluster.sessionMs(),
+                        cluster.rebalanceMs(),
+                        cluster.heartbeatMs(),
+                        cluster.group(),
+                        Optional.empty(),
+                        null,
+                        RETRY_BACKOFF_MS,
+                        MAX_RETRY_BACKOFF_MS),
+                new LogContext("[group " + cluster.group() + "] "),
+                network,
+                metrics,
+                "millrace",
+                Time.SYSTEM);
         this.network = network;
         this.metrics = metrics;
         this.listener = listener;
@@ -78,11 +92,22 @@ final class Coordinator extends AbstractCoordinator {
     static Coordinator open(ClusterSettings cluster, String clientId, RebalanceListener listener) {
         AdminClientConfig config = new AdminClientConfig(cluster.client(clientId));
         LogContext log = new LogContext("[group " + cluster.group() + "] ");
-        Metadata metadata = new Metadata(RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS, config.getLong("metadata.max.age.ms"), log, new ClusterResourceListeners());
+        Metadata metadata = new Metadata(
+                RETRY_BACKOFF_MS,
+                MAX_RETRY_BACKOFF_MS,
+                config.getLong("metadata.max.age.ms"),
+                log,
+                new ClusterResourceListeners());
         metadata.bootstrap(ClientUtils.parseAndValidateAddresses(config));
         Metrics metrics = new Metrics();
-        NetworkClient client = ClientUtils.createNetworkClient(config, metrics, "millrace", log, new ApiVersions(), Time.SYSTEM, 100, metadata, null, null);
-        return new Coordinator(cluster, new ConsumerNetworkClient(log, client, metadata, Time.SYSTEM, RETRY_BACKOFF_MS, REQUEST_TIMEOUT_MS, Integer.MAX_VALUE), metrics, listener);
+        NetworkClient client = ClientUtils.createNetworkClient(
+                config, metrics, "millrace", log, new ApiVersions(), Time.SYSTEM, 100, metadata, null, null);
+        return new Coordinator(
+                cluster,
+                new ConsumerNetworkClient(
+                        log, client, metadata, Time.SYSTEM, RETRY_BACKOFF_MS, REQUEST_TIMEOUT_MS, Integer.MAX_VALUE),
+                metrics,
+                listener);
     }
 
     /**
@@ -123,7 +148,9 @@ final class Coordinator extends AbstractCoordinator {
     void remove(String member) {
         Node coordinator = checkAndGetCoordinator();
         if (coordinator != null) {
-            network.send(coordinator, new LeaveGroupRequest.Builder(group, List.of(new MemberIdentity().setMemberId(member))));
+            network.send(
+                    coordinator,
+                    new LeaveGroupRequest.Builder(group, List.of(new MemberIdentity().setMemberId(member))));
         }
     }
 
@@ -134,8 +161,10 @@ final class Coordinator extends AbstractCoordinator {
 
     @Override
     protected JoinGroupRequestProtocolCollection metadata() {
-        return new JoinGroupRequestProtocolCollection(List.of(new JoinGroupRequestProtocol().setName(PROTOCOL)
-                .setMetadata(GroupCodec.encode(listener.metadata()).array())).iterator());
+        return new JoinGroupRequestProtocolCollection(List.of(new JoinGroupRequestProtocol()
+                        .setName(PROTOCOL)
+                        .setMetadata(GroupCodec.encode(listener.metadata()).array()))
+                .iterator());
     }
 
     @Override
@@ -147,17 +176,21 @@ final class Coordinator extends AbstractCoordinator {
     }
 
     @Override
-    protected Map<String, ByteBuffer> onLeaderElected(String leaderId, String protocol, List<JoinGroupResponseMember> members, boolean skipAssignment) {
+    protected Map<String, ByteBuffer> onLeaderElected(
+            String leaderId, String protocol, List<JoinGroupResponseMember> members, boolean skipAssignment) {
         Map<String, Member> metadataByMember = new HashMap<>();
-        members.forEach(member -> metadataByMember.put(member.memberId(), GroupCodec.decode(member.metadata(), new TypeReference<Member>() { })));
+        members.forEach(member -> metadataByMember.put(
+                member.memberId(), GroupCodec.decode(member.metadata(), new TypeReference<Member>() {})));
         Map<String, ByteBuffer> assignments = new HashMap<>();
-        listener.assign(leaderId, metadataByMember).assignments().forEach((member, assignment) -> assignments.put(member, GroupCodec.encode(assignment)));
+        listener.assign(leaderId, metadataByMember)
+                .assignments()
+                .forEach((member, assignment) -> assignments.put(member, GroupCodec.encode(assignment)));
         return assignments;
     }
 
     @Override
     protected void onJoinComplete(int generation, String memberId, String protocol, ByteBuffer assignment) {
-        listener.onJoined(generation, GroupCodec.decode(assignment, new TypeReference<Assignment>() { }));
+        listener.onJoined(generation, GroupCodec.decode(assignment, new TypeReference<Assignment>() {}));
     }
 
     /** Leaves the group, so that the other members rebalance immediately. */

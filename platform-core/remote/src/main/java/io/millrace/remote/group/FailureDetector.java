@@ -41,7 +41,8 @@ final class FailureDetector {
         refusalCounts.keySet().retainAll(everConnected);
         for (Assignment.Peer peer : peers) {
             if (refusesConnection(peer)) {
-                if (everConnected.contains(peer.member()) && refusalCounts.merge(peer.member(), 1, Integer::sum) == REFUSAL_THRESHOLD) {
+                if (everConnected.contains(peer.member())
+                        && refusalCounts.merge(peer.member(), 1, Integer::sum) == REFUSAL_THRESHOLD) {
                     onDead.accept(peer.member());
                 }
             } else {
@@ -60,7 +61,9 @@ final class FailureDetector {
             if (host.isLoopbackAddress() && !machine.equals(peer.machine())) {
                 return false;
             }
-            socket.connect(new InetSocketAddress(host, Integer.parseInt(peer.http().substring(colon + 1))), CONNECT_TIMEOUT_MS);
+            socket.connect(
+                    new InetSocketAddress(host, Integer.parseInt(peer.http().substring(colon + 1))),
+                    CONNECT_TIMEOUT_MS);
             everConnected.add(peer.member());
             return false;
         } catch (ConnectException e) {

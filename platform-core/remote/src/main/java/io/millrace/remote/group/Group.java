@@ -38,13 +38,16 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     private final Set<String> roles = new TreeSet<>(Set.of(CONNECT_ROLE));
     private final ConcurrentLinkedQueue<String> deadMembers = new ConcurrentLinkedQueue<>();
     private final CountDownLatch firstJoin = new CountDownLatch(1);
-    private final Thread memberThread = Thread.ofPlatform().daemon().name("millrace-group").unstarted(this::run);
-    private final Thread watchThread = Thread.ofPlatform().daemon().name("millrace-group-watch").unstarted(this::watch);
+    private final Thread memberThread =
+            Thread.ofPlatform().daemon().name("millrace-group").unstarted(this::run);
+    private final Thread watchThread =
+            Thread.ofPlatform().daemon().name("millrace-group-watch").unstarted(this::watch);
     private volatile boolean closing;
     private volatile Assignment assignment = Assignment.NONE;
     private volatile SharedValues values;
     /** Why this node is not a member. */
     private final WaitReporter joinWait = new WaitReporter("the group (required to run connectors)");
+
     private volatile Coordinator coordinator;
 
     // Guarded by this object's lock.
@@ -56,6 +59,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     private Map<Part, Integer> nodeByPart = Map.of();
     /** The parts reported in the last rebalance: assigned to this node, or revoked and still stopping. */
     private Set<Part> reported = Set.of();
+
     private boolean reportedReady;
     /** The plan that this node last assigned as leader. */
     private Set<Part> assignedPlan;
@@ -130,8 +134,11 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
             coordinator.leave();
             coordinator = null;
         }
-        reportWaiting(failure instanceof InconsistentGroupProtocolException ? GroupInspector.describeConflict(admin, cluster.group())
-                : "cannot join group " + cluster.group() + ": " + AccessErrors.describe(failure, "READ on group " + cluster.group()));
+        reportWaiting(
+                failure instanceof InconsistentGroupProtocolException
+                        ? GroupInspector.describeConflict(admin, cluster.group())
+                        : "cannot join group " + cluster.group() + ": "
+                                + AccessErrors.describe(failure, "READ on group " + cluster.group()));
         try {
             Thread.sleep(POLL_TIMEOUT_MS);
         } catch (InterruptedException e) {
@@ -170,7 +177,9 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         released.removeAll(running);
         Assignment current = assignment;
         boolean isLeader = current.self() >= 0 && current.leader() == current.self();
-        return !released.isEmpty() ? "revoked tasks have stopped" : isLeader && !Objects.equals(plan, assignedPlan) ? "the set of tasks has changed" : "";
+        return !released.isEmpty()
+                ? "revoked tasks have stopped"
+                : isLeader && !Objects.equals(plan, assignedPlan) ? "the set of tasks has changed" : "";
     }
 
     private void wakeIfRejoinNeeded() {
@@ -206,7 +215,14 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
                 reported = new HashSet<>(assigned);
                 reported.addAll(revoking);
                 reportedReady = ready;
-                return new Member(id, identity.http(), identity.hostName(), cluster.configs(), ready, StickyAssignor.ordered(assigned), StickyAssignor.ordered(revoking));
+                return new Member(
+                        id,
+                        identity.http(),
+                        identity.hostName(),
+                        cluster.configs(),
+                        ready,
+                        StickyAssignor.ordered(assigned),
+                        StickyAssignor.ordered(revoking));
             }
         }
 
@@ -230,7 +246,11 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
                 assigned = Set.copyOf(next.own());
             }
             if (!next.nodes().equals(assignment.nodes()) || next.leader() != assignment.leader()) {
-                LOG.info("group {}: {} node(s), this is node {}{}", cluster.group(), next.nodes().size(), next.self(),
+                LOG.info(
+                        "group {}: {} node(s), this is node {}{}",
+                        cluster.group(),
+                        next.nodes().size(),
+                        next.self(),
                         next.leader() == next.self() ? ", the leader" : ", the leader is node " + next.leader());
             }
             assignment = next;
@@ -260,7 +280,9 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         try {
             while (!closing) {
                 Assignment current = assignment;
-                detector.probe(current.nodes().stream().filter(peer -> peer.id() != current.self()).toList());
+                detector.probe(current.nodes().stream()
+                        .filter(peer -> peer.id() != current.self())
+                        .toList());
                 if (values == null && current.nodes().size() > 1) {
                     openSharedValues();
                 }
@@ -277,8 +299,11 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
             notifyListeners();
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-            LOG.warn("group {}: cannot share plugins and jobs with the other nodes, will retry: {}", cluster.group(),
-                    AccessErrors.describe(cause, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
+            LOG.warn(
+                    "group {}: cannot share plugins and jobs with the other nodes, will retry: {}",
+                    cluster.group(),
+                    AccessErrors.describe(
+                            cause, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
             TimeUnit.SECONDS.sleep(5);
         }
     }
@@ -292,7 +317,9 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
 
     @Override
     public List<ClusterNode> nodes() {
-        return assignment.nodes().stream().map(peer -> new ClusterNode(peer.id(), peer.http(), true)).toList();
+        return assignment.nodes().stream()
+                .map(peer -> new ClusterNode(peer.id(), peer.http(), true))
+                .toList();
     }
 
     @Override
@@ -322,7 +349,10 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     @Override
     public ClusterNode holder(String duty) {
         Assignment current = assignment;
-        return nodes().stream().filter(node -> node.id() == current.leader()).findFirst().orElse(null);
+        return nodes().stream()
+                .filter(node -> node.id() == current.leader())
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

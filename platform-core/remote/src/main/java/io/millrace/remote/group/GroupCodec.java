@@ -14,7 +14,8 @@ import java.util.zip.GZIPOutputStream;
 /** Encodes member metadata and assignments as gzipped JSON: the coordinator stores them all in a single record. */
 final class GroupCodec {
 
-    private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     /** Far larger than any group metadata record. */
     private static final int MAX_BYTES = 64 << 20;
 
@@ -40,7 +41,9 @@ final class GroupCodec {
         try (GZIPInputStream zip = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
             return JSON.readValue(zip.readNBytes(MAX_BYTES), type);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot parse the data of another group member, which may run another version: " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "cannot parse the data of another group member, which may run another version: " + e.getMessage(),
+                    e);
         }
     }
 }

@@ -22,7 +22,10 @@ final class GroupInspector {
     /** Returns member ids left by an earlier process of this node. The group would wait for their session timeout. */
     static List<String> staleMemberIds(Admin admin, String group, String clientId) {
         try {
-            return describe(admin, group).members().stream().filter(member -> member.clientId().equals(clientId)).map(MemberDescription::consumerId).toList();
+            return describe(admin, group).members().stream()
+                    .filter(member -> member.clientId().equals(clientId))
+                    .map(MemberDescription::consumerId)
+                    .toList();
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("cannot list the members of group {}", group, e);
             return List.of();
@@ -34,19 +37,29 @@ final class GroupInspector {
         String memberList = "";
         try {
             ClassicGroupDescription description = describe(admin, group);
-            memberList = ": " + description.members().stream().map(member -> member.clientId() + " at " + member.host().replaceFirst("^/", "")).sorted().collect(Collectors.joining(", "));
+            memberList = ": "
+                    + description.members().stream()
+                            .map(member ->
+                                    member.clientId() + " at " + member.host().replaceFirst("^/", ""))
+                            .sorted()
+                            .collect(Collectors.joining(", "));
             if (!description.protocol().equals(Coordinator.TYPE)) {
                 return "group " + group + " is in use by consumers" + memberList + "; give this node another group.id";
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("cannot list the members of group {}", group, e);
         }
-        return "a Kafka Connect worker runs in group " + group + memberList + "; stop it, or give this node another group.id";
+        return "a Kafka Connect worker runs in group " + group + memberList
+                + "; stop it, or give this node another group.id";
     }
 
-    private static ClassicGroupDescription describe(Admin admin, String group) throws ExecutionException, TimeoutException {
+    private static ClassicGroupDescription describe(Admin admin, String group)
+            throws ExecutionException, TimeoutException {
         try {
-            return admin.describeClassicGroups(List.of(group)).describedGroups().get(group).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return admin.describeClassicGroups(List.of(group))
+                    .describedGroups()
+                    .get(group)
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TimeoutException("interrupted");

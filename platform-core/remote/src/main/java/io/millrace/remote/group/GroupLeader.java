@@ -27,13 +27,27 @@ final class GroupLeader {
         members.forEach((name, member) -> {
             if (!member.configs().equals(leader.configs())) {
                 accepted.remove(name);
-                assignments.put(name, new Assignment("the other nodes of the group store their connectors in topic " + leader.configs() + ", but this node uses "
-                        + member.configs() + "; give this node another group.id, or the same config.storage.topic", -1, -1, List.of(), Set.of()));
+                assignments.put(
+                        name,
+                        new Assignment(
+                                "the other nodes of the group store their connectors in topic " + leader.configs()
+                                        + ", but this node uses " + member.configs()
+                                        + "; give this node another group.id, or the same config.storage.topic",
+                                -1,
+                                -1,
+                                List.of(),
+                                Set.of()));
             }
         });
         Map<String, Integer> ids = assignIds(accepted);
-        List<Assignment.Peer> nodes = accepted.keySet().stream().map(name -> new Assignment.Peer(ids.get(name), name, accepted.get(name).http(), accepted.get(name).machine()))
-                .sorted(Comparator.comparingInt(Assignment.Peer::id)).toList();
+        List<Assignment.Peer> nodes = accepted.keySet().stream()
+                .map(name -> new Assignment.Peer(
+                        ids.get(name),
+                        name,
+                        accepted.get(name).http(),
+                        accepted.get(name).machine()))
+                .sorted(Comparator.comparingInt(Assignment.Peer::id))
+                .toList();
         Map<Part, Integer> nodeByPart = new HashMap<>();
         Map<String, Set<Part>> partsByMember = StickyAssignor.of(plan, accepted);
         accepted.keySet().forEach(name -> {

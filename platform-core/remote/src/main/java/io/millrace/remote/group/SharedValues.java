@@ -45,6 +45,7 @@ final class SharedValues implements AutoCloseable {
     private final Map<String, Map<String, byte[]>> values = new HashMap<>();
     /** Guarded by this object's lock, like the values. */
     private long position;
+
     private volatile boolean closed;
     /** Accessed only by the reader thread. */
     private boolean readFailing;
@@ -67,18 +68,23 @@ final class SharedValues implements AutoCloseable {
     }
 
     /** Creates the topic if necessary and blocks until it has been read to the end. */
-    static SharedValues open(ClusterSettings cluster, Admin admin, Runnable onChange) throws InterruptedException, ExecutionException, TimeoutException {
+    static SharedValues open(ClusterSettings cluster, Admin admin, Runnable onChange)
+            throws InterruptedException, ExecutionException, TimeoutException {
         String topic = topic(cluster.group());
         try {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) -1).configs(Map.of("cleanup.policy", "compact")))).all().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) -1).configs(Map.of("cleanup.policy", "compact"))))
+                    .all()
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
                 throw e;
             }
         }
         SharedValues store = new SharedValues(topic, cluster, onChange);
-        long end = admin.listOffsets(Map.of(store.partition, OffsetSpec.latest()), new ListOffsetsOptions()).partitionResult(store.partition)
-                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS).offset();
+        long end = admin.listOffsets(Map.of(store.partition, OffsetSpec.latest()), new ListOffsetsOptions())
+                .partitionResult(store.partition)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .offset();
         store.reader.start();
         store.await(end);
         return store;
@@ -94,7 +100,9 @@ final class SharedValues implements AutoCloseable {
                     readFailing = false;
                 } catch (ApiException e) {
                     if (!readFailing) {
-                        LOG.error("cannot read topic {}, so this node misses changes made on other nodes; will retry: {}", topic,
+                        LOG.error(
+                                "cannot read topic {}, so this node misses changes made on other nodes; will retry: {}",
+                                topic,
                                 AccessErrors.describe(e, "READ on topic " + topic));
                     }
                     readFailing = true;
@@ -104,7 +112,10 @@ final class SharedValues implements AutoCloseable {
         } catch (WakeupException | InterruptedException e) {
             LOG.debug("closed");
         } catch (RuntimeException e) {
-            LOG.error("stopped reading topic {}; this node misses changes made on other nodes until it is restarted: {}", topic, e.toString());
+            LOG.error(
+                    "stopped reading topic {}; this node misses changes made on other nodes until it is restarted: {}",
+                    topic,
+                    e.toString());
         } finally {
             consumer.close(org.apache.kafka.clients.consumer.CloseOptions.timeout(Duration.ofSeconds(1)));
         }
@@ -140,7 +151,8 @@ final class SharedValues implements AutoCloseable {
         while (position < offset) {
             long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (remainingMs <= 0) {
-                throw new TimeoutException("topic " + topic + " was not read to offset " + offset + " within " + TIMEOUT_SECONDS + " s");
+                throw new TimeoutException(
+                        "topic " + topic + " was not read to offset " + offset + " within " + TIMEOUT_SECONDS + " s");
             }
             wait(remainingMs);
         }
@@ -153,15 +165,22 @@ final class SharedValues implements AutoCloseable {
     /** Returns when the value is stored and visible on this node. */
     void put(String kind, String name, byte[] value) {
         try {
-            long offset = producer.send(new ProducerRecord<>(topic, 0, (kind + "/" + name).getBytes(StandardCharsets.UTF_8), value)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            long offset = producer.send(
+                            new ProducerRecord<>(topic, 0, (kind + "/" + name).getBytes(StandardCharsets.UTF_8), value))
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .offset();
             await(offset + 1);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while publishing " + kind + " " + name + " to the other nodes", e);
+            throw new IllegalStateException(
+                    "interrupted while publishing " + kind + " " + name + " to the other nodes", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("cannot publish " + kind + " " + name + " to the other nodes through topic " + topic + ": "
-                    + (e.getCause() == null ? e.getMessage() : e.getCause().getMessage()), e);
+            throw new IllegalStateException(
+                    "cannot publish " + kind + " " + name + " to the other nodes through topic " + topic + ": "
+                            + (e.getCause() == null
+                                    ? e.getMessage()
+                                    : e.getCause().getMessage()),
+                    e);
         }
     }
 

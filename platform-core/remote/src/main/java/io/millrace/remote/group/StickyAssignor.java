@@ -17,7 +17,8 @@ import java.util.TreeSet;
  */
 final class StickyAssignor {
 
-    private static final Comparator<Part> ORDER = Comparator.comparing(Part::work).thenComparingLong(Part::version).thenComparingInt(Part::number);
+    private static final Comparator<Part> ORDER =
+            Comparator.comparing(Part::work).thenComparingLong(Part::version).thenComparingInt(Part::number);
 
     private final Map<String, Set<Part>> assigned = new TreeMap<>();
     private final Map<String, Long> versions = new HashMap<>();
@@ -83,12 +84,22 @@ final class StickyAssignor {
     private static Part pickSurplus(Set<Part> owned) {
         Map<String, Integer> counts = new HashMap<>();
         owned.forEach(part -> counts.merge(part.work(), 1, Integer::sum));
-        return owned.stream().max(Comparator.comparingInt((Part part) -> counts.get(part.work())).thenComparing(ORDER)).orElseThrow();
+        return owned.stream()
+                .max(Comparator.comparingInt((Part part) -> counts.get(part.work()))
+                        .thenComparing(ORDER))
+                .orElseThrow();
     }
 
     private void assignUnowned(Set<Part> plan) {
-        plan.stream().sorted(ORDER).filter(part -> !held.contains(part) && versions.getOrDefault(part.work(), part.version()) == part.version()).forEach(part ->
-                assigned.values().stream().min(Comparator.comparingInt((Set<Part> owned) -> owned.size()).thenComparingLong(owned -> of(part.work(), owned))).orElseThrow().add(part));
+        plan.stream()
+                .sorted(ORDER)
+                .filter(part ->
+                        !held.contains(part) && versions.getOrDefault(part.work(), part.version()) == part.version())
+                .forEach(part -> assigned.values().stream()
+                        .min(Comparator.comparingInt((Set<Part> owned) -> owned.size())
+                                .thenComparingLong(owned -> of(part.work(), owned)))
+                        .orElseThrow()
+                        .add(part));
     }
 
     /** Returns the parts in a stable order, so that unchanged member metadata serializes to the same bytes. */

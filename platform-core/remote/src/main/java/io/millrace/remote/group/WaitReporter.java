@@ -36,7 +36,8 @@ public final class WaitReporter {
         }
         lastLoggedMs = nowMillis;
         // The launcher matches "this node waits for the " to return from a background start.
-        return "this node waits for " + subject + ": " + newReason + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
+        return "this node waits for " + subject + ": " + newReason
+                + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
     }
 
     /** @return the line to log; empty if the node was not waiting */

@@ -39,7 +39,9 @@ final class BrokerConnections implements AutoCloseable {
     private final AdminClientConfig config;
     private final Map<String, Deque<PooledClient>> idle = new HashMap<>();
     /** Platform threads: a client's selector would pin the carrier of a virtual thread. */
-    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().name("kafka-reads-", 0).daemon().factory());
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("kafka-reads-", 0).daemon().factory());
+
     private boolean closed;
 
     /** @param metrics one registry per client, because two clients cannot register the same metrics */
@@ -60,7 +62,9 @@ final class BrokerConnections implements AutoCloseable {
         try {
             return threads.submit(() -> exchange(node, request)).get();
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause().getMessage(), e.getCause());
+            throw e.getCause() instanceof IOException io
+                    ? io
+                    : new IOException(e.getCause().getMessage(), e.getCause());
         }
     }
 
@@ -70,9 +74,13 @@ final class BrokerConnections implements AutoCloseable {
         boolean succeeded = false;
         try {
             if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, CONNECT_TIMEOUT_MS)) {
-                throw new IOException("no connection to " + node.host() + ":" + node.port() + " within " + CONNECT_TIMEOUT_MS + " ms");
+                throw new IOException("no connection to " + node.host() + ":" + node.port() + " within "
+                        + CONNECT_TIMEOUT_MS + " ms");
             }
-            ClientResponse response = NetworkClientUtils.sendAndReceive(client, client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true), Time.SYSTEM);
+            ClientResponse response = NetworkClientUtils.sendAndReceive(
+                    client,
+                    client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true),
+                    Time.SYSTEM);
             succeeded = true;
             return response.responseBody();
         } catch (KafkaException e) {
@@ -102,8 +110,23 @@ final class BrokerConnections implements AutoCloseable {
         }
         Metrics metrics = new Metrics();
         try (var _ = PluginScope.of(NetworkClient.class.getClassLoader())) {
-            return new PooledClient(ClientUtils.createNetworkClient(config, "millrace-reader", metrics, "millrace-reader", new LogContext(), new ApiVersions(), Time.SYSTEM, 1,
-                    REQUEST_TIMEOUT_MS, null, new ManualMetadataUpdater(List.of(node)), new DefaultHostResolver(), null, null), metrics);
+            return new PooledClient(
+                    ClientUtils.createNetworkClient(
+                            config,
+                            "millrace-reader",
+                            metrics,
+                            "millrace-reader",
+                            new LogContext(),
+                            new ApiVersions(),
+                            Time.SYSTEM,
+                            1,
+                            REQUEST_TIMEOUT_MS,
+                            null,
+                            new ManualMetadataUpdater(List.of(node)),
+                            new DefaultHostResolver(),
+                            null,
+                            null),
+                    metrics);
         }
     }
 

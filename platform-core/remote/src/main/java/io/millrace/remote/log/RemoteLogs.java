@@ -28,7 +28,9 @@ public final class RemoteLogs implements LocalLogs, AutoCloseable {
 
     @Override
     public OptionalInt partitions(String topic) {
-        return topics.find(topic).map(found -> OptionalInt.of(found.partitions().size())).orElse(OptionalInt.empty());
+        return topics.find(topic)
+                .map(found -> OptionalInt.of(found.partitions().size()))
+                .orElse(OptionalInt.empty());
     }
 
     @Override
@@ -38,7 +40,8 @@ public final class RemoteLogs implements LocalLogs, AutoCloseable {
 
     @Override
     public Optional<LogReader> reader(String topic, int partition) {
-        return topics.find(topic).filter(found -> partition < found.partitions().size())
+        return topics.find(topic)
+                .filter(found -> partition < found.partitions().size())
                 .map(_ -> new RemoteReader(topics, connections, new TopicPartition(topic, partition)));
     }
 

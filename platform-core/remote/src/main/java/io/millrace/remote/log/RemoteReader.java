@@ -1,8 +1,8 @@
 package io.millrace.remote.log;
 
 import io.millrace.api.log.LogReader;
-import io.millrace.api.log.LogSlice.AbortedTransaction;
 import io.millrace.api.log.LogSlice;
+import io.millrace.api.log.LogSlice.AbortedTransaction;
 import io.millrace.api.log.OffsetOutOfRangeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +33,7 @@ final class RemoteReader implements LogReader {
 
     /** The last Fetch version that uses topic names instead of topic ids. */
     private static final short FETCH_VERSION = 12;
+
     private static final short MIN_FETCH_VERSION = 4;
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
     private static final long RETRY_BACKOFF_MS = 100;
@@ -74,8 +75,12 @@ final class RemoteReader implements LogReader {
             batches.limit(batches.position() + completeBytes);
         }
         long last = next;
-        List<AbortedTransaction> aborted = data.abortedTransactions() == null ? List.of() : data.abortedTransactions().stream()
-                .filter(txn -> txn.firstOffset() < last).map(txn -> new AbortedTransaction(txn.producerId(), txn.firstOffset())).toList();
+        List<AbortedTransaction> aborted = data.abortedTransactions() == null
+                ? List.of()
+                : data.abortedTransactions().stream()
+                        .filter(txn -> txn.firstOffset() < last)
+                        .map(txn -> new AbortedTransaction(txn.producerId(), txn.firstOffset()))
+                        .toList();
         return new LogSlice(batches, next, end(data, isolation), aborted);
     }
 
@@ -102,12 +107,26 @@ final class RemoteReader implements LogReader {
 
     private PartitionData fetch(long offset, int maxBytes, Isolation isolation, int waitMillis) {
         return sendToLeader((leader, topic) -> {
-            FetchRequest.Builder request = new FetchRequest.Builder(MIN_FETCH_VERSION, FETCH_VERSION, FetchRequest.CONSUMER_REPLICA_ID, -1, waitMillis, 1,
-                    Map.of(partition, new FetchRequest.PartitionData(topic.topicId(), offset, FetchRequest.INVALID_LOG_START_OFFSET, maxBytes, Optional.empty())))
+            FetchRequest.Builder request = new FetchRequest.Builder(
+                            MIN_FETCH_VERSION,
+                            FETCH_VERSION,
+                            FetchRequest.CONSUMER_REPLICA_ID,
+                            -1,
+                            waitMillis,
+                            1,
+                            Map.of(
+                                    partition,
+                                    new FetchRequest.PartitionData(
+                                            topic.topicId(),
+                                            offset,
+                                            FetchRequest.INVALID_LOG_START_OFFSET,
+                                            maxBytes,
+                                            Optional.empty())))
                     .isolationLevel(level(isolation));
             FetchResponse response = (FetchResponse) connections.send(leader, request);
             check(response.error());
-            PartitionData data = response.data().responses().getFirst().partitions().getFirst();
+            PartitionData data =
+                    response.data().responses().getFirst().partitions().getFirst();
             if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
                 throw new OffsetOutOfRangeException("offset " + offset + " is out of range for " + partition);
             }
@@ -117,12 +136,18 @@ final class RemoteReader implements LogReader {
     }
 
     private long offset(long timestamp, Isolation isolation) {
-        ListOffsetsTopic target = new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(
-                new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp)));
+        ListOffsetsTopic target = new ListOffsetsTopic()
+                .setName(partition.topic())
+                .setPartitions(List.of(new ListOffsetsPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setTimestamp(timestamp)));
         return sendToLeader((leader, _) -> {
-            ListOffsetsResponse response = (ListOffsetsResponse) connections.send(leader,
-                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation)).setTargetTimes(List.of(target)));
-            ListOffsetsPartitionResponse found = response.topics().getFirst().partitions().getFirst();
+            ListOffsetsResponse response = (ListOffsetsResponse) connections.send(
+                    leader,
+                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation))
+                            .setTargetTimes(List.of(target)));
+            ListOffsetsPartitionResponse found =
+                    response.topics().getFirst().partitions().getFirst();
             check(Errors.forCode(found.errorCode()));
             return found.offset();
         });
@@ -147,8 +172,10 @@ final class RemoteReader implements LogReader {
     private <A> A sendToLeader(LeaderRequest<A> request) {
         long startNanos = System.nanoTime();
         while (true) {
-            TopicDescription topic = topics.find(partition.topic()).filter(found -> partition.partition() < found.partitions().size())
-                    .orElseThrow(() -> new UncheckedIOException(new IOException("partition " + partition + " does not exist")));
+            TopicDescription topic = topics.find(partition.topic())
+                    .filter(found -> partition.partition() < found.partitions().size())
+                    .orElseThrow(() ->
+                            new UncheckedIOException(new IOException("partition " + partition + " does not exist")));
             Node leader = topic.partitions().get(partition.partition()).leader();
             IOException failure = new IOException("the partition has no leader");
             try {
@@ -161,7 +188,8 @@ final class RemoteReader implements LogReader {
                 }
                 topics.invalidate(partition.topic());
                 if (System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
-                    throw new UncheckedIOException(new IOException("cannot read " + partition + ": " + failure.getMessage(), failure));
+                    throw new UncheckedIOException(
+                            new IOException("cannot read " + partition + ": " + failure.getMessage(), failure));
                 }
                 Thread.sleep(RETRY_BACKOFF_MS);
             } catch (InterruptedException e) {

@@ -27,6 +27,7 @@ final class TopicMetadataCache {
     private final Map<String, Entry> topics = new ConcurrentHashMap<>();
     /** Null until first requested. Guarded by the monitor, as is the time of the fetch. */
     private Set<String> names;
+
     private long namesFetchedNanos;
 
     TopicMetadataCache(Admin admin) {
@@ -59,7 +60,8 @@ final class TopicMetadataCache {
 
     private Optional<TopicDescription> describe(String topic) {
         try {
-            return Optional.of(await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic), "topic " + topic));
+            return Optional.of(
+                    await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic), "topic " + topic));
         } catch (KafkaException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 return Optional.empty();
@@ -72,9 +74,13 @@ final class TopicMetadataCache {
         try {
             return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new KafkaException("cannot fetch the metadata of " + subject + ": " + e.getCause().getMessage(), e.getCause());
+            throw new KafkaException(
+                    "cannot fetch the metadata of " + subject + ": "
+                            + e.getCause().getMessage(),
+                    e.getCause());
         } catch (TimeoutException e) {
-            throw new KafkaException("cannot fetch the metadata of " + subject + " within " + TIMEOUT_SECONDS + " s", e);
+            throw new KafkaException(
+                    "cannot fetch the metadata of " + subject + " within " + TIMEOUT_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new KafkaException("interrupted while fetching the metadata of " + subject, e);

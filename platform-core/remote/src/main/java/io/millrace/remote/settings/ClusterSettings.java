@@ -16,17 +16,28 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
  * @param clients   further settings for every client, such as {@code security.protocol}
  * @param configs   the topic that stores connector configurations; the same on all nodes of a group
  */
-public record ClusterSettings(String bootstrap, Map<String, String> clients, String group, String configs, int sessionMs, int heartbeatMs, int rebalanceMs) {
+public record ClusterSettings(
+        String bootstrap,
+        Map<String, String> clients,
+        String group,
+        String configs,
+        int sessionMs,
+        int heartbeatMs,
+        int rebalanceMs) {
 
     public static final String BOOTSTRAP = "bootstrap.servers";
     /** Settings that apply to the worker itself, although clients have settings with the same names. */
-    private static final Set<String> WORKER_SETTINGS = Set.of(BOOTSTRAP, "client.id", "metric.reporters", "auto.include.jmx.reporter", "enable.metrics.push");
+    private static final Set<String> WORKER_SETTINGS =
+            Set.of(BOOTSTRAP, "client.id", "metric.reporters", "auto.include.jmx.reporter", "enable.metrics.push");
+
     private static final List<String> SECURITY_PREFIXES = List.of("security.", "sasl.", "ssl.", "config.providers");
 
     public static ClusterSettings of(NodeConfig config) {
         Map<String, String> clients = new TreeMap<>();
         for (String key : config.givenKeys()) {
-            if (!WORKER_SETTINGS.contains(key) && (AdminClientConfig.configNames().contains(key) || SECURITY_PREFIXES.stream().anyMatch(key::startsWith))) {
+            if (!WORKER_SETTINGS.contains(key)
+                    && (AdminClientConfig.configNames().contains(key)
+                            || SECURITY_PREFIXES.stream().anyMatch(key::startsWith))) {
                 clients.put(key, config.get(key));
             }
         }
@@ -35,13 +46,22 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
             clients.keySet().removeIf(key -> key.startsWith("config.providers"));
         }
         String group = config.get("group.id");
-        return new ClusterSettings(config.get(BOOTSTRAP), Map.copyOf(clients), group, topic(config, "config", "-configs"),
-                config.getInt("session.timeout.ms"), config.getInt("heartbeat.interval.ms"), config.getInt("rebalance.timeout.ms"));
+        return new ClusterSettings(
+                config.get(BOOTSTRAP),
+                Map.copyOf(clients),
+                group,
+                topic(config, "config", "-configs"),
+                config.getInt("session.timeout.ms"),
+                config.getInt("heartbeat.interval.ms"),
+                config.getInt("rebalance.timeout.ms"));
     }
 
     /** The topics that hold the state of the configured group. */
     public static Set<String> stateTopics(NodeConfig config) {
-        return Set.copyOf(List.of(topic(config, "config", "-configs"), topic(config, "offset", "-offsets"), topic(config, "status", "-status"),
+        return Set.copyOf(List.of(
+                topic(config, "config", "-configs"),
+                topic(config, "offset", "-offsets"),
+                topic(config, "status", "-status"),
                 config.get("group.id") + "-nodes"));
     }
 
@@ -62,6 +82,9 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
     }
 
     public List<String> addresses() {
-        return Stream.of(bootstrap.split(",")).map(String::strip).filter(address -> !address.isEmpty()).toList();
+        return Stream.of(bootstrap.split(","))
+                .map(String::strip)
+                .filter(address -> !address.isEmpty())
+                .toList();
     }
 }

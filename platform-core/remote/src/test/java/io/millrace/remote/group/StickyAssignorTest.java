@@ -51,7 +51,9 @@ class StickyAssignorTest {
     }
 
     private Set<Part> plan() {
-        return partCounts.entrySet().stream().flatMap(work -> IntStream.range(0, work.getValue()).mapToObj(number -> new Part(work.getKey(), versions.get(work.getKey()), number)))
+        return partCounts.entrySet().stream()
+                .flatMap(work -> IntStream.range(0, work.getValue())
+                        .mapToObj(number -> new Part(work.getKey(), versions.get(work.getKey()), number)))
                 .collect(Collectors.toSet());
     }
 
@@ -59,7 +61,8 @@ class StickyAssignorTest {
         Map<String, Member> members = new HashMap<>();
         nodes.forEach((name, node) -> members.put(name, node.metadata(-1)));
         Assignment.Result result = GroupLeader.assign(nodes.keySet().iterator().next(), plan(), members);
-        nodes.forEach((name, node) -> node.assigned = result.assignments().get(name).own());
+        nodes.forEach(
+                (name, node) -> node.assigned = result.assignments().get(name).own());
     }
 
     private void startAssigned() {
@@ -74,11 +77,14 @@ class StickyAssignorTest {
     }
 
     private void assertNoOverlap() {
-        List<Part> active = nodes.values().stream().flatMap(node -> node.running.stream()).toList();
+        List<Part> active =
+                nodes.values().stream().flatMap(node -> node.running.stream()).toList();
         assertThat(active).doesNotHaveDuplicates();
         Map<String, Set<Long>> running = new HashMap<>();
-        active.forEach(part -> running.computeIfAbsent(part.work(), _ -> new HashSet<>()).add(part.version()));
-        assertThat(running.values()).allSatisfy(versionsOfWork -> assertThat(versionsOfWork).hasSize(1));
+        active.forEach(part ->
+                running.computeIfAbsent(part.work(), _ -> new HashSet<>()).add(part.version()));
+        assertThat(running.values())
+                .allSatisfy(versionsOfWork -> assertThat(versionsOfWork).hasSize(1));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -113,8 +119,14 @@ class StickyAssignorTest {
             assertNoOverlap();
         }
         startAssigned();
-        assertThat(nodes.values().stream().flatMap(node -> node.running.stream()).collect(Collectors.toSet())).isEqualTo(plan());
-        List<Integer> loads = nodes.values().stream().map(node -> node.running.size()).sorted().toList();
+        assertThat(nodes.values().stream()
+                        .flatMap(node -> node.running.stream())
+                        .collect(Collectors.toSet()))
+                .isEqualTo(plan());
+        List<Integer> loads = nodes.values().stream()
+                .map(node -> node.running.size())
+                .sorted()
+                .toList();
         assertThat(loads.getLast() - loads.getFirst()).isLessThanOrEqualTo(1);
     }
 
@@ -138,8 +150,12 @@ class StickyAssignorTest {
     void aMemberWithAnotherConfigTopicIsRejected() {
         Member leader = new Member(0, "h:1", "m", "configs", true, Set.of(), Set.of());
         Member mismatched = new Member(-1, "h:2", "m", "others", true, Set.of(), Set.of());
-        Assignment.Result result = GroupLeader.assign("a", Set.of(new Part("w", 1, 0)), Map.of("a", leader, "b", mismatched));
-        assertThat(result.assignments().get("b").refusal()).contains("configs").contains("others").contains("group.id");
+        Assignment.Result result =
+                GroupLeader.assign("a", Set.of(new Part("w", 1, 0)), Map.of("a", leader, "b", mismatched));
+        assertThat(result.assignments().get("b").refusal())
+                .contains("configs")
+                .contains("others")
+                .contains("group.id");
         assertThat(result.assignments().get("a").own()).hasSize(1);
     }
 }

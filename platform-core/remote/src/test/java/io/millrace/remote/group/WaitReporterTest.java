@@ -17,7 +17,11 @@ class WaitReporterTest {
             lines.add(reporter.onWaiting("no broker responds", second * 1_000L));
         }
         lines.removeIf(String::isEmpty);
-        assertThat(lines).hasSize(60).startsWith("this node waits for the cluster: no broker responds", "this node waits for the cluster: no broker responds, for 60 s so far");
+        assertThat(lines)
+                .hasSize(60)
+                .startsWith(
+                        "this node waits for the cluster: no broker responds",
+                        "this node waits for the cluster: no broker responds, for 60 s so far");
         assertThat(reporter.reason()).isEqualTo("no broker responds");
         assertThat(reporter.onFinished(3_600_000)).isEqualTo("finished waiting for the cluster after 3600 s");
         assertThat(reporter.reason()).isEmpty();

@@ -25,7 +25,10 @@ record BlockingCalls(Duration timeout) {
      * @param errorMapper converts the future's failure to the exception to throw
      * @throws TimeoutException if the timeout expires; the outcome of the request is then unknown
      */
-    <T> T call(String description, Supplier<CompletableFuture<T>> request, Function<Throwable, RuntimeException> errorMapper) {
+    <T> T call(
+            String description,
+            Supplier<CompletableFuture<T>> request,
+            Function<Throwable, RuntimeException> errorMapper) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
@@ -37,7 +40,8 @@ record BlockingCalls(Duration timeout) {
                 }
                 backOff();
             } catch (java.util.concurrent.TimeoutException e) {
-                throw new TimeoutException("Timeout expired after " + timeout.toMillis() + "ms while awaiting " + description, e);
+                throw new TimeoutException(
+                        "Timeout expired after " + timeout.toMillis() + "ms while awaiting " + description, e);
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             }

@@ -26,7 +26,9 @@ public final class KnownTransactions {
     public static Collection<TransactionListing> of(Admin admin) throws ExecutionException, InterruptedException {
         for (int timeoutMs = INITIAL_TIMEOUT_MS; ; timeoutMs *= 2) {
             try {
-                return admin.listTransactions(new ListTransactionsOptions().timeoutMs(timeoutMs)).all().get();
+                return admin.listTransactions(new ListTransactionsOptions().timeoutMs(timeoutMs))
+                        .all()
+                        .get();
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof UnsupportedVersionException || timeoutMs > MAX_TIMEOUT_MS / 2) {
                     throw e;

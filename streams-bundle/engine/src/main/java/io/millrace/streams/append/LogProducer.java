@@ -1,9 +1,9 @@
 package io.millrace.streams.append;
 
+import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.LogWriter.Committer;
 import io.millrace.api.log.LogWriter.Position;
 import io.millrace.api.log.LogWriter.Topic;
-import io.millrace.api.log.LogWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,8 @@ final class LogProducer implements Producer<byte[], byte[]> {
     public void initTransactions() {
         checkOpen();
         if (!state.isUninitialized()) {
-            throw new IllegalStateException("transactional id " + settings.transactionalId() + " is already initialized");
+            throw new IllegalStateException(
+                    "transactional id " + settings.transactionalId() + " is already initialized");
         }
         state.onInitialized(callCoordinator("InitProducerId", () -> writer.open(settings.transactionTimeout())));
     }
@@ -88,24 +89,48 @@ final class LogProducer implements Producer<byte[], byte[]> {
                 checkSize(record, headers);
             }
             long timestamp = record.timestamp() == null ? System.currentTimeMillis() : record.timestamp();
-            RecordFuture sent = accumulator.add(record.topic(), record.partition(), timestamp, record.key(), record.value(), headers, bytes, callback);
-            return sent != null ? sent : awaitTopic(record.topic(), record.partition(), () ->
-                    accumulator.add(record.topic(), record.partition(), timestamp, record.key(), record.value(), headers, bytes, callback));
+            RecordFuture sent = accumulator.add(
+                    record.topic(),
+                    record.partition(),
+                    timestamp,
+                    record.key(),
+                    record.value(),
+                    headers,
+                    bytes,
+                    callback);
+            return sent != null
+                    ? sent
+                    : awaitTopic(
+                            record.topic(),
+                            record.partition(),
+                            () -> accumulator.add(
+                                    record.topic(),
+                                    record.partition(),
+                                    timestamp,
+                                    record.key(),
+                                    record.value(),
+                                    headers,
+                                    bytes,
+                                    callback));
         } catch (ApiException e) {
             state.onError(e);
             if (callback != null) {
-                callback.onCompletion(RecordFuture.failedMetadata(new TopicPartition(record.topic(), record.partition() == null ? RecordMetadata.UNKNOWN_PARTITION
-                        : record.partition())), e);
+                callback.onCompletion(
+                        RecordFuture.failedMetadata(new TopicPartition(
+                                record.topic(),
+                                record.partition() == null ? RecordMetadata.UNKNOWN_PARTITION : record.partition())),
+                        e);
             }
             return CompletableFuture.failedFuture(e);
         }
     }
 
     private void checkSize(ProducerRecord<byte[], byte[]> record, Header[] headers) {
-        int size = AbstractRecords.estimateSizeInBytesUpperBound(RecordBatch.MAGIC_VALUE_V2, settings.compression().type(), record.key(), record.value(), headers);
+        int size = AbstractRecords.estimateSizeInBytesUpperBound(
+                RecordBatch.MAGIC_VALUE_V2, settings.compression().type(), record.key(), record.value(), headers);
         if (size > settings.maxRecordBytes()) {
-            throw new RecordTooLargeException("The message is " + size + " bytes when serialized which is larger than " + settings.maxRecordBytes()
-                    + ", which is the value of the max.request.size configuration.");
+            throw new RecordTooLargeException("The message is " + size + " bytes when serialized which is larger than "
+                    + settings.maxRecordBytes() + ", which is the value of the max.request.size configuration.");
         }
     }
 
@@ -127,9 +152,12 @@ final class LogProducer implements Producer<byte[], byte[]> {
             long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             if (elapsedMs >= settings.maxBlock().toMillis()) {
                 Optional<Topic> metadata = accumulator.topic(topic);
-                throw new TimeoutException(metadata.isEmpty() ? "Topic " + topic + " not present in metadata after " + elapsedMs + " ms."
-                        : "Partition " + partition + " of topic " + topic + " with partition count " + metadata.get().partitions() + " is not present in metadata after "
-                                + elapsedMs + " ms.");
+                throw new TimeoutException(
+                        metadata.isEmpty()
+                                ? "Topic " + topic + " not present in metadata after " + elapsedMs + " ms."
+                                : "Partition " + partition + " of topic " + topic + " with partition count "
+                                        + metadata.get().partitions() + " is not present in metadata after " + elapsedMs
+                                        + " ms.");
             }
             BlockingCalls.backOff();
         }
@@ -151,9 +179,14 @@ final class LogProducer implements Producer<byte[], byte[]> {
         }
         state.beforeWrite();
         List<Position> positions = new ArrayList<>(offsets.size());
-        offsets.forEach((partition, position) -> positions.add(new Position(partition.topic(), partition.partition(), position.offset(),
-                position.leaderEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH), position.metadata())));
-        Committer committer = new Committer(group.groupId(), group.memberId(), group.generationId(), group.groupInstanceId());
+        offsets.forEach((partition, position) -> positions.add(new Position(
+                partition.topic(),
+                partition.partition(),
+                position.offset(),
+                position.leaderEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH),
+                position.metadata())));
+        Committer committer =
+                new Committer(group.groupId(), group.memberId(), group.generationId(), group.groupInstanceId());
         callCoordinator("TxnOffsetCommit", () -> writer.commit(state.producer(), committer, positions));
     }
 
@@ -178,7 +211,10 @@ final class LogProducer implements Producer<byte[], byte[]> {
 
     /** @param started whether the transaction coordinator may know of the transaction */
     private void end(boolean started, boolean commit) {
-        state.onCompleted(started ? callCoordinator("EndTxn(" + commit + ")", () -> writer.end(state.producer(), commit)) : state.producer());
+        state.onCompleted(
+                started
+                        ? callCoordinator("EndTxn(" + commit + ")", () -> writer.end(state.producer(), commit))
+                        : state.producer());
     }
 
     /** Sends a transactional request. A failure is recorded as either an abortable or a fatal error. */
@@ -199,7 +235,9 @@ final class LogProducer implements Producer<byte[], byte[]> {
     @Override
     public void flush() {
         if (accumulator.isInCallback()) {
-            throw new KafkaException("KafkaProducer.flush() invocation inside a callback is not permitted because it may lead to deadlock.");
+            throw new KafkaException(
+                    "KafkaProducer.flush() invocation inside a callback is not permitted because it may lead to"
+                            + " deadlock.");
         }
         BlockingCalls.await(accumulator.flush());
     }
@@ -207,7 +245,10 @@ final class LogProducer implements Producer<byte[], byte[]> {
     @Override
     public List<PartitionInfo> partitionsFor(String topic) {
         checkOpen();
-        int count = awaitTopic(topic, null, () -> accumulator.topic(topic).map(Topic::partitions).orElse(null));
+        int count = awaitTopic(
+                topic,
+                null,
+                () -> accumulator.topic(topic).map(Topic::partitions).orElse(null));
         List<PartitionInfo> partitions = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             partitions.add(new PartitionInfo(topic, i, Node.noNode(), new Node[0], new Node[0]));

@@ -9,6 +9,7 @@ final class PartitionBuffer {
     private final TopicPartition partition;
     /** Null if no record is buffered. */
     private ProducerBatch openBatch;
+
     private Producer sequenceOwner;
     private int nextSequence;
 
@@ -44,7 +45,9 @@ final class PartitionBuffer {
         }
         int baseSequence = nextSequence;
         // The sequence wraps around from Integer.MAX_VALUE to 0.
-        nextSequence = baseSequence > Integer.MAX_VALUE - recordCount ? recordCount - (Integer.MAX_VALUE - baseSequence) - 1 : baseSequence + recordCount;
+        nextSequence = baseSequence > Integer.MAX_VALUE - recordCount
+                ? recordCount - (Integer.MAX_VALUE - baseSequence) - 1
+                : baseSequence + recordCount;
         return baseSequence;
     }
 }

@@ -68,7 +68,8 @@ final class ProducerBatch {
      */
     int add(long timestamp, byte[] key, byte[] value, Header[] headers, int maxSize) {
         if (bytes.length - end < maxSize) {
-            bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 8, Math.max(4L * bytes.length, (long) end + maxSize)));
+            bytes = Arrays.copyOf(bytes, (int)
+                    Math.min(Integer.MAX_VALUE - 8, Math.max(4L * bytes.length, (long) end + maxSize)));
         }
         if (count == 0) {
             firstTimestamp = timestamp;
@@ -93,14 +94,40 @@ final class ProducerBatch {
     }
 
     private void writeHeader(ByteBuffer batch, Producer producer, int sequence) {
-        DefaultRecordBatch.writeHeader(batch, 0, count - 1, end, RecordBatch.MAGIC_VALUE_V2, CompressionType.NONE, TimestampType.CREATE_TIME, firstTimestamp, maxTimestamp,
-                producer.id(), producer.epoch(), sequence, true, false, false, RecordBatch.NO_PARTITION_LEADER_EPOCH, count);
+        DefaultRecordBatch.writeHeader(
+                batch,
+                0,
+                count - 1,
+                end,
+                RecordBatch.MAGIC_VALUE_V2,
+                CompressionType.NONE,
+                TimestampType.CREATE_TIME,
+                firstTimestamp,
+                maxTimestamp,
+                producer.id(),
+                producer.epoch(),
+                sequence,
+                true,
+                false,
+                false,
+                RecordBatch.NO_PARTITION_LEADER_EPOCH,
+                count);
         batch.position(0);
     }
 
     private static ByteBuffer compress(ByteBuffer batch, Producer producer, int sequence, Compression compression) {
-        try (MemoryRecordsBuilder builder = MemoryRecords.builder(ByteBuffer.allocate(Math.max(HEADER_SIZE, batch.remaining() / 2)), RecordBatch.MAGIC_VALUE_V2, compression,
-                TimestampType.CREATE_TIME, 0, RecordBatch.NO_TIMESTAMP, producer.id(), producer.epoch(), sequence, true, RecordBatch.NO_PARTITION_LEADER_EPOCH)) {
+        try (MemoryRecordsBuilder builder = MemoryRecords.builder(
+                ByteBuffer.allocate(Math.max(HEADER_SIZE, batch.remaining() / 2)),
+                RecordBatch.MAGIC_VALUE_V2,
+                compression,
+                TimestampType.CREATE_TIME,
+                0,
+                RecordBatch.NO_TIMESTAMP,
+                producer.id(),
+                producer.epoch(),
+                sequence,
+                true,
+                RecordBatch.NO_PARTITION_LEADER_EPOCH)) {
             for (Record record : MemoryRecords.readableRecords(batch).records()) {
                 builder.append(record);
             }

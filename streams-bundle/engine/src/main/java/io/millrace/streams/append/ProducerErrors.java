@@ -16,8 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Converts write errors to the exceptions that KafkaProducer throws. */
 final class ProducerErrors {
 
-    private ProducerErrors() {
-    }
+    private ProducerErrors() {}
 
     static RuntimeException of(Appended error) {
         return exception(error.error(), error.message());
@@ -25,7 +24,8 @@ final class ProducerErrors {
 
     /** @param failure the failure of a future returned by the log writer */
     static RuntimeException of(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return switch (cause) {
             case RefusedWriteException error -> exception(error.errorCode(), error.getMessage());
             case KafkaException kafkaException -> kafkaException;
@@ -45,13 +45,16 @@ final class ProducerErrors {
     }
 
     private static CommitFailedException groupMetadataMismatch(RuntimeException error) {
-        return new CommitFailedException("Transaction offset Commit failed due to consumer group metadata mismatch: " + error.getMessage());
+        return new CommitFailedException(
+                "Transaction offset Commit failed due to consumer group metadata mismatch: " + error.getMessage());
     }
 
     /** Returns whether the producer remains usable once the transaction is aborted. */
     static boolean isAbortable(RuntimeException error) {
-        return error instanceof CommitFailedException || error instanceof FencedInstanceIdException
-                || error instanceof TransactionAbortableException || error instanceof GroupAuthorizationException;
+        return error instanceof CommitFailedException
+                || error instanceof FencedInstanceIdException
+                || error instanceof TransactionAbortableException
+                || error instanceof GroupAuthorizationException;
     }
 
     private static RuntimeException exception(short code, String message) {

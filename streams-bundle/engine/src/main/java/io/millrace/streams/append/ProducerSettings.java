@@ -18,17 +18,31 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * @param maxBlock        {@code max.block.ms}
  * @param deliveryTimeout {@code delivery.timeout.ms}
  */
-record ProducerSettings(String clientId, String transactionalId, Duration transactionTimeout, int batchBytes, long lingerNanos, int maxRecordBytes,
-                        Duration maxBlock, Duration deliveryTimeout, Compression compression) {
+record ProducerSettings(
+        String clientId,
+        String transactionalId,
+        Duration transactionTimeout,
+        int batchBytes,
+        long lingerNanos,
+        int maxRecordBytes,
+        Duration maxBlock,
+        Duration deliveryTimeout,
+        Compression compression) {
 
     static ProducerSettings of(Map<String, Object> config) {
         Map<String, Object> values = parse(config);
         String clientId = (String) values.get(ProducerConfig.CLIENT_ID_CONFIG);
         String transactionalId = (String) values.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
-        return new ProducerSettings(clientId.isEmpty() ? "producer-" + transactionalId : clientId, transactionalId,
-                millis(values, ProducerConfig.TRANSACTION_TIMEOUT_CONFIG), Math.max(1, (Integer) values.get(ProducerConfig.BATCH_SIZE_CONFIG)),
-                millis(values, ProducerConfig.LINGER_MS_CONFIG).toNanos(), (Integer) values.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
-                millis(values, ProducerConfig.MAX_BLOCK_MS_CONFIG), millis(values, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG), compression(values));
+        return new ProducerSettings(
+                clientId.isEmpty() ? "producer-" + transactionalId : clientId,
+                transactionalId,
+                millis(values, ProducerConfig.TRANSACTION_TIMEOUT_CONFIG),
+                Math.max(1, (Integer) values.get(ProducerConfig.BATCH_SIZE_CONFIG)),
+                millis(values, ProducerConfig.LINGER_MS_CONFIG).toNanos(),
+                (Integer) values.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                millis(values, ProducerConfig.MAX_BLOCK_MS_CONFIG),
+                millis(values, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG),
+                compression(values));
     }
 
     /**
@@ -37,7 +51,8 @@ record ProducerSettings(String clientId, String transactionalId, Duration transa
      */
     static boolean isSupported(Map<String, Object> config) {
         Map<String, Object> values = parse(config);
-        return values.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG) != null && values.get(ProducerConfig.PARTITIONER_CLASS_CONFIG) == null
+        return values.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG) != null
+                && values.get(ProducerConfig.PARTITIONER_CLASS_CONFIG) == null
                 && ((List<?>) values.get(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG)).isEmpty()
                 && !(Boolean) values.get(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG)
                 && !(Boolean) values.get(ProducerConfig.TRANSACTION_TWO_PHASE_COMMIT_ENABLE_CONFIG);
@@ -56,9 +71,18 @@ record ProducerSettings(String clientId, String transactionalId, Duration transa
 
     private static Compression compression(Map<String, Object> values) {
         return switch (CompressionType.forName((String) values.get(ProducerConfig.COMPRESSION_TYPE_CONFIG))) {
-            case GZIP -> Compression.gzip().level((Integer) values.get(ProducerConfig.COMPRESSION_GZIP_LEVEL_CONFIG)).build();
-            case LZ4 -> Compression.lz4().level((Integer) values.get(ProducerConfig.COMPRESSION_LZ4_LEVEL_CONFIG)).build();
-            case ZSTD -> Compression.zstd().level((Integer) values.get(ProducerConfig.COMPRESSION_ZSTD_LEVEL_CONFIG)).build();
+            case GZIP ->
+                Compression.gzip()
+                        .level((Integer) values.get(ProducerConfig.COMPRESSION_GZIP_LEVEL_CONFIG))
+                        .build();
+            case LZ4 ->
+                Compression.lz4()
+                        .level((Integer) values.get(ProducerConfig.COMPRESSION_LZ4_LEVEL_CONFIG))
+                        .build();
+            case ZSTD ->
+                Compression.zstd()
+                        .level((Integer) values.get(ProducerConfig.COMPRESSION_ZSTD_LEVEL_CONFIG))
+                        .build();
             case SNAPPY -> Compression.snappy().build();
             case NONE -> Compression.NONE;
         };

@@ -11,8 +11,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Creates an in-process producer where the configuration and the broker allow it, and a KafkaProducer otherwise. */
 public final class Producers {
 
-    private Producers() {
-    }
+    private Producers() {}
 
     /**
      * @param principal the principal for ACL checks; the credentials in {@code config} must authenticate the same one

@@ -1,9 +1,9 @@
 package io.millrace.streams.append;
 
+import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Producer;
 import io.millrace.api.log.LogWriter.Topic;
-import io.millrace.api.log.LogWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,13 +41,16 @@ final class RecordAccumulator {
     private final Queue<byte[]> bufferPool = new ArrayBlockingQueue<>(MAX_POOLED_BUFFERS);
     /** Guarded by this object's monitor, as are the next four fields. */
     private final Map<String, TopicBuffer> topics = new HashMap<>();
+
     private TopicBuffer lastTopic;
     /** The partitions that have an open batch, oldest batch first. */
     private final Set<PartitionBuffer> openPartitions = new LinkedHashSet<>();
+
     private Producer producer;
     private CompletableFuture<Void> lastSent = CompletableFuture.completedFuture(null);
     /** Whether the sender thread has exited. From then on, the thread that submits a task runs it. */
     private volatile boolean stopped;
+
     private final Thread senderThread;
 
     /** @param onFailure receives the error of a failed batch before the records' callbacks do */
@@ -55,7 +58,9 @@ final class RecordAccumulator {
         this.writer = writer;
         this.settings = settings;
         this.onFailure = onFailure;
-        this.senderThread = Thread.ofVirtual().name("producer " + settings.transactionalId()).start(this::run);
+        this.senderThread = Thread.ofVirtual()
+                .name("producer " + settings.transactionalId())
+                .start(this::run);
     }
 
     /** Starts a transaction of the given producer, and drops cached topic metadata that is out of date. */
@@ -71,7 +76,15 @@ final class RecordAccumulator {
     }
 
     /** Buffers a record. Returns null, and buffers nothing, if the topic or partition does not exist. */
-    synchronized RecordFuture add(String name, Integer partition, long timestamp, byte[] key, byte[] value, Header[] headers, int bytes, Callback callback) {
+    synchronized RecordFuture add(
+            String name,
+            Integer partition,
+            long timestamp,
+            byte[] key,
+            byte[] value,
+            Header[] headers,
+            int bytes,
+            Callback callback) {
         TopicBuffer topic = lastTopic;
         if (topic == null || !name.equals(topic.name())) {
             topic = find(name, partition);
@@ -79,9 +92,12 @@ final class RecordAccumulator {
         if (topic == null || !topic.hasPartition(partition)) {
             return null;
         }
-        PartitionBuffer buffer = topic.buffer(partition == null ? topic.choosePartition(key, bytes, settings.batchBytes()) : partition);
+        PartitionBuffer buffer =
+                topic.buffer(partition == null ? topic.choosePartition(key, bytes, settings.batchBytes()) : partition);
         ProducerBatch batch = buffer.openBatch();
-        if (batch != null && (long) batch.size() + bytes > Math.min(settings.batchBytes(), topic.metadata().maxBatchBytes())) {
+        if (batch != null
+                && (long) batch.size() + bytes
+                        > Math.min(settings.batchBytes(), topic.metadata().maxBatchBytes())) {
             send(List.of(buffer));
             batch = null;
         }
@@ -89,7 +105,8 @@ final class RecordAccumulator {
             batch = begin(buffer);
         }
         int index = batch.add(timestamp, key, value, headers, bytes);
-        RecordFuture sent = new RecordFuture(batch, index, timestamp, key == null ? -1 : key.length, value == null ? -1 : value.length, callback);
+        RecordFuture sent = new RecordFuture(
+                batch, index, timestamp, key == null ? -1 : key.length, value == null ? -1 : value.length, callback);
         if (callback != null) {
             batch.addCallback(sent);
         }
@@ -118,10 +135,13 @@ final class RecordAccumulator {
         byte[] bytes = bufferPool.poll();
         if (openPartitions.isEmpty()) {
             // Wakes the sender thread so that it computes the linger deadline.
-            tasks.add(() -> { });
+            tasks.add(() -> {});
         }
         openPartitions.add(buffer);
-        return buffer.startBatch(bytes == null ? new byte[Math.min(settings.batchBytes() + ProducerBatch.HEADER_SIZE, INITIAL_BUFFER_BYTES)] : bytes);
+        return buffer.startBatch(
+                bytes == null
+                        ? new byte[Math.min(settings.batchBytes() + ProducerBatch.HEADER_SIZE, INITIAL_BUFFER_BYTES)]
+                        : bytes);
     }
 
     private void send(Collection<PartitionBuffer> buffers) {
@@ -130,7 +150,9 @@ final class RecordAccumulator {
         for (PartitionBuffer buffer : buffers) {
             ProducerBatch batch = buffer.takeBatch();
             sent.add(batch);
-            batches.add(new LogWriter.Batch(buffer.partition().topic(), buffer.partition().partition(),
+            batches.add(new LogWriter.Batch(
+                    buffer.partition().topic(),
+                    buffer.partition().partition(),
                     batch.seal(producer, buffer.reserveSequence(producer, batch.count()), settings.compression())));
         }
         buffers.forEach(openPartitions::remove);
@@ -143,10 +165,14 @@ final class RecordAccumulator {
             responses = CompletableFuture.failedFuture(interrupted);
         }
         // A request that is rejected locally can complete before earlier ones, so wait for those as well.
-        lastSent = CompletableFuture.allOf(lastSent, responses.handleAsync((results, failure) -> {
-            completeBatches(sent, results, failure);
-            return null;
-        }, this::execute));
+        lastSent = CompletableFuture.allOf(
+                lastSent,
+                responses.handleAsync(
+                        (results, failure) -> {
+                            completeBatches(sent, results, failure);
+                            return null;
+                        },
+                        this::execute));
         if (interrupted != null) {
             throw interrupted;
         }
@@ -154,7 +180,9 @@ final class RecordAccumulator {
 
     private void completeBatches(List<ProducerBatch> sent, List<Appended> responses, Throwable failure) {
         for (int i = 0; i < sent.size(); i++) {
-            RuntimeException error = failure != null ? ProducerErrors.of(failure) : responses.get(i).error() != 0 ? ProducerErrors.of(responses.get(i)) : null;
+            RuntimeException error = failure != null
+                    ? ProducerErrors.of(failure)
+                    : responses.get(i).error() != 0 ? ProducerErrors.of(responses.get(i)) : null;
             if (error != null) {
                 onFailure.accept(error);
                 recycle(sent.get(i).fail(error));
@@ -165,7 +193,8 @@ final class RecordAccumulator {
     }
 
     private void recycle(byte[] buffer) {
-        if (buffer.length >= settings.batchBytes() && buffer.length <= 2L * settings.batchBytes() + ProducerBatch.HEADER_SIZE) {
+        if (buffer.length >= settings.batchBytes()
+                && buffer.length <= 2L * settings.batchBytes() + ProducerBatch.HEADER_SIZE) {
             // The buffer is discarded if the pool is full.
             boolean _ = bufferPool.offer(buffer);
         }
@@ -185,7 +214,8 @@ final class RecordAccumulator {
     }
 
     private CompletableFuture<Void> abortUnsent(RuntimeException cause) {
-        List<ProducerBatch> dropped = openPartitions.stream().map(PartitionBuffer::takeBatch).toList();
+        List<ProducerBatch> dropped =
+                openPartitions.stream().map(PartitionBuffer::takeBatch).toList();
         openPartitions.clear();
         lastSent = lastSent.thenRunAsync(() -> dropped.forEach(batch -> recycle(batch.fail(cause))), this::execute);
         return lastSent;
@@ -238,7 +268,11 @@ final class RecordAccumulator {
     }
 
     private synchronized long nanosUntilLingerExpiry() {
-        return openPartitions.isEmpty() ? Long.MAX_VALUE : openPartitions.iterator().next().openBatch().createdNanos() + settings.lingerNanos() - System.nanoTime();
+        return openPartitions.isEmpty()
+                ? Long.MAX_VALUE
+                : openPartitions.iterator().next().openBatch().createdNanos()
+                        + settings.lingerNanos()
+                        - System.nanoTime();
     }
 
     private synchronized void sendExpired() {

@@ -6,11 +6,11 @@ import org.apache.kafka.common.header.Header;
 /** Encodes records in Kafka's record format (magic 2), with lengths and deltas as zigzag varints. */
 final class RecordEncoder {
 
-    private RecordEncoder() {
-    }
+    private RecordEncoder() {}
 
     /** Writes one record and returns the position after it. */
-    static int write(byte[] buffer, int from, long timestampDelta, int offsetDelta, byte[] key, byte[] value, Header[] headers) {
+    static int write(
+            byte[] buffer, int from, long timestampDelta, int offsetDelta, byte[] key, byte[] value, Header[] headers) {
         // The length prefix usually takes one or two bytes. Estimate its size, and move the body if that was wrong.
         int estimatedPrefixSize = sizeOfVarint(estimateBodySize(key, value));
         int start = from + estimatedPrefixSize;

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * @param index    the record's offset delta in the batch
  * @param callback null if the record has none
  */
-record RecordFuture(ProducerBatch batch, int index, long timestamp, int keySize, int valueSize, Callback callback) implements Future<RecordMetadata> {
+record RecordFuture(ProducerBatch batch, int index, long timestamp, int keySize, int valueSize, Callback callback)
+        implements Future<RecordMetadata> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordFuture.class);
 
@@ -28,7 +29,8 @@ record RecordFuture(ProducerBatch batch, int index, long timestamp, int keySize,
     }
 
     RecordMetadata metadata(Appended appended) {
-        long recordTimestamp = appended.logAppendTime() == RecordBatch.NO_TIMESTAMP ? timestamp : appended.logAppendTime();
+        long recordTimestamp =
+                appended.logAppendTime() == RecordBatch.NO_TIMESTAMP ? timestamp : appended.logAppendTime();
         return new RecordMetadata(batch.partition(), appended.baseOffset(), index, recordTimestamp, keySize, valueSize);
     }
 
@@ -46,7 +48,8 @@ record RecordFuture(ProducerBatch batch, int index, long timestamp, int keySize,
     }
 
     @Override
-    public RecordMetadata get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+    public RecordMetadata get(long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
         return metadata(batch.result().get(timeout, unit));
     }
 

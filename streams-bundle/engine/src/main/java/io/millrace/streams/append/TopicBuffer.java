@@ -14,6 +14,7 @@ final class TopicBuffer {
     private PartitionBuffer[] buffers;
     /** The sticky partition, which receives the records without a key. */
     private int stickyPartition;
+
     private int stickyBytes;
 
     TopicBuffer(String name, Topic metadata) {

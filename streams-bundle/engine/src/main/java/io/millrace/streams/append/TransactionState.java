@@ -13,7 +13,13 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** The producer's transaction state machine. It allows the same transitions as KafkaProducer. Thread-safe. */
 final class TransactionState {
 
-    private enum Phase { UNINITIALIZED, READY, IN_TRANSACTION, ABORTABLE_ERROR, FATAL_ERROR }
+    private enum Phase {
+        UNINITIALIZED,
+        READY,
+        IN_TRANSACTION,
+        ABORTABLE_ERROR,
+        FATAL_ERROR
+    }
 
     private final String transactionalId;
     private Phase phase = Phase.UNINITIALIZED;
@@ -98,8 +104,12 @@ final class TransactionState {
 
     /** Records an error. Depending on its type, the error is fatal or the open transaction must be aborted. */
     synchronized void onError(RuntimeException error) {
-        if (error instanceof ClusterAuthorizationException || error instanceof TransactionalIdAuthorizationException || error instanceof ProducerFencedException
-                || error instanceof UnsupportedVersionException || error instanceof InvalidPidMappingException || error instanceof InvalidTxnStateException) {
+        if (error instanceof ClusterAuthorizationException
+                || error instanceof TransactionalIdAuthorizationException
+                || error instanceof ProducerFencedException
+                || error instanceof UnsupportedVersionException
+                || error instanceof InvalidPidMappingException
+                || error instanceof InvalidTxnStateException) {
             onFatalError(error);
         } else if (phase == Phase.IN_TRANSACTION) {
             phase = Phase.ABORTABLE_ERROR;
@@ -123,15 +133,20 @@ final class TransactionState {
         }
         String description = "Producer with transactionalId '" + transactionalId + "' and " + producer;
         throw switch (failure) {
-            case ProducerFencedException _ -> new ProducerFencedException(description + " has been fenced by another producer with the same transactionalId");
-            case InvalidProducerEpochException _ -> new InvalidProducerEpochException(description + " attempted to produce with an old epoch");
-            default -> new KafkaException("Cannot execute transactional method because we are in an error state", failure);
+            case ProducerFencedException _ ->
+                new ProducerFencedException(
+                        description + " has been fenced by another producer with the same transactionalId");
+            case InvalidProducerEpochException _ ->
+                new InvalidProducerEpochException(description + " attempted to produce with an old epoch");
+            default ->
+                new KafkaException("Cannot execute transactional method because we are in an error state", failure);
         };
     }
 
     private void requirePhase(Phase expected, String action) {
         if (phase != expected) {
-            throw new IllegalStateException("cannot " + action + ": transactional id " + transactionalId + " is in state " + phase + ", expected " + expected);
+            throw new IllegalStateException("cannot " + action + ": transactional id " + transactionalId
+                    + " is in state " + phase + ", expected " + expected);
         }
     }
 }

@@ -20,8 +20,7 @@ public interface Task extends AutoCloseable {
     List<? extends InputPartition> inputs();
 
     /** Creates the task's stores. Called before they are restored. */
-    default void prepare() {
-    }
+    default void prepare() {}
 
     /**
      * Returns the changelog topics. A source topic may serve as a changelog; it is then restored up to the committed
@@ -37,8 +36,7 @@ public interface Task extends AutoCloseable {
      *
      * @param metadata each input's {@link InputPartition#metadata} at the last commit
      */
-    default void begin(Map<TopicPartition, String> metadata) {
-    }
+    default void begin(Map<TopicPartition, String> metadata) {}
 
     /**
      * Processes up to {@code max} records.
@@ -103,6 +101,5 @@ public interface Task extends AutoCloseable {
     }
 
     @Override
-    default void close() {
-    }
+    default void close() {}
 }

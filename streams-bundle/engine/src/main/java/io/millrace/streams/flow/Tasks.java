@@ -12,11 +12,9 @@ public interface Tasks extends AutoCloseable {
     Task make(int part, int partition, ToIntFunction<String> partitions, Output output);
 
     /** Throws the failure of a shared resource, such as the global table thread, if there was one. */
-    default void check() {
-    }
+    default void check() {}
 
     /** Called after all tasks have stopped. */
     @Override
-    default void close() {
-    }
+    default void close() {}
 }

@@ -28,6 +28,7 @@ final class ClusterJobsResource implements HttpResource {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     /** Longer than the timeout of a store query. */
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(12);
+
     private static final long STOP_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long POLL_INTERVAL_MS = 50;
 
@@ -62,20 +63,30 @@ final class ClusterJobsResource implements HttpResource {
         }
         // Every node has the same plan, one node has a given key, and a restart applies to all nodes.
         boolean servedLocally = localResponse.status() < 300 && call.method().equals("GET");
-        return servedLocally ? localResponse : selectResponse(localResponse, forward(others.get(), call, call.method()));
+        return servedLocally
+                ? localResponse
+                : selectResponse(localResponse, forward(others.get(), call, call.method()));
     }
 
     private HttpAnswer handleLocally(HttpCall call) throws IOException {
         try {
             return local.handle(call);
         } catch (HttpError e) {
-            return HttpAnswer.json(e.status(), MAPPER.writeValueAsBytes(MAPPER.createObjectNode().put("error_code", e.status()).put("message", e.getMessage())));
+            return HttpAnswer.json(
+                    e.status(),
+                    MAPPER.writeValueAsBytes(MAPPER.createObjectNode()
+                            .put("error_code", e.status())
+                            .put("message", e.getMessage())));
         }
     }
 
-    private static Map<Integer, HttpAnswer> forward(OtherNodes others, HttpCall call, String method) throws InterruptedException {
-        String path = call.path().stream().map(ClusterJobsResource::urlEncode).collect(Collectors.joining("/", "/", ""));
-        String query = call.query().entrySet().stream().flatMap(parameter -> parameter.getValue().stream().map(value -> urlEncode(parameter.getKey()) + "=" + urlEncode(value)))
+    private static Map<Integer, HttpAnswer> forward(OtherNodes others, HttpCall call, String method)
+            throws InterruptedException {
+        String path =
+                call.path().stream().map(ClusterJobsResource::urlEncode).collect(Collectors.joining("/", "/", ""));
+        String query = call.query().entrySet().stream()
+                .flatMap(parameter -> parameter.getValue().stream()
+                        .map(value -> urlEncode(parameter.getKey()) + "=" + urlEncode(value)))
                 .collect(Collectors.joining("&"));
         return others.ask(method, query.isEmpty() ? path : path + "?" + query, call.headers(), FORWARD_TIMEOUT);
     }
@@ -88,11 +99,17 @@ final class ClusterJobsResource implements HttpResource {
     private static HttpAnswer selectResponse(HttpAnswer localResponse, Map<Integer, HttpAnswer> remoteResponses) {
         List<HttpAnswer> all = new ArrayList<>(List.of(localResponse));
         all.addAll(remoteResponses.values());
-        return all.stream().filter(response -> response.status() < 300).findFirst()
-                .or(() -> all.stream().filter(response -> response.status() >= 500).findFirst()).orElse(localResponse);
+        return all.stream()
+                .filter(response -> response.status() < 300)
+                .findFirst()
+                .or(() -> all.stream()
+                        .filter(response -> response.status() >= 500)
+                        .findFirst())
+                .orElse(localResponse);
     }
 
-    private static HttpAnswer mergeStatus(HttpAnswer localResponse, OtherNodes others, HttpCall call) throws IOException, InterruptedException {
+    private static HttpAnswer mergeStatus(HttpAnswer localResponse, OtherNodes others, HttpCall call)
+            throws IOException, InterruptedException {
         SortedMap<Integer, HttpAnswer> responses = new TreeMap<>(forward(others, call, "GET"));
         responses.put(others.self(), localResponse);
         boolean isList = call.path().size() == 1;
@@ -101,19 +118,25 @@ final class ClusterJobsResource implements HttpResource {
             if (response.getValue().status() == 200) {
                 JsonNode body = MAPPER.readTree(response.getValue().body());
                 for (JsonNode job : isList ? body : List.of(body)) {
-                    jobs.computeIfAbsent(job.path("name").asText(), _ -> new TreeMap<>()).put(response.getKey(), job);
+                    jobs.computeIfAbsent(job.path("name").asText(), _ -> new TreeMap<>())
+                            .put(response.getKey(), job);
                 }
             }
         }
         ArrayNode reports = MAPPER.createArrayNode();
         jobs.values().forEach(job -> reports.add(JobReport.merge(job)));
-        return isList ? HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports)) : reports.isEmpty() ? localResponse : HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports.get(0)));
+        return isList
+                ? HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports))
+                : reports.isEmpty() ? localResponse : HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports.get(0)));
     }
 
     /** Waits until no node runs the deleted job. The caller may reset its offsets next, which needs an empty group. */
-    private static void awaitStopped(OtherNodes others, HttpCall call, HttpAnswer localResponse) throws InterruptedException {
+    private static void awaitStopped(OtherNodes others, HttpCall call, HttpAnswer localResponse)
+            throws InterruptedException {
         long deadline = System.nanoTime() + STOP_TIMEOUT_NANOS;
-        while (localResponse.status() < 300 && forward(others, call, "GET").values().stream().anyMatch(response -> response.status() == 200) && System.nanoTime() < deadline) {
+        while (localResponse.status() < 300
+                && forward(others, call, "GET").values().stream().anyMatch(response -> response.status() == 200)
+                && System.nanoTime() < deadline) {
             Thread.sleep(POLL_INTERVAL_MS);
         }
     }

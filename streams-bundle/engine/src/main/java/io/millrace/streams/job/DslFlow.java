@@ -27,10 +27,18 @@ record DslFlow(String job, Plan plan) implements Flow {
 
     @Override
     public List<Part> parts() {
-        return plan.subTopologies().stream().map(part -> new Part(
-                part.sources().stream().map(source -> SubTopology.topic(job, source)).collect(Collectors.toSet()),
-                part.stores().stream().map(store -> store.changelog(job)).collect(Collectors.toSet()),
-                part.written().stream().map(written -> Plan.repartitionTopic(job, written)).collect(Collectors.toSet()))).toList();
+        return plan.subTopologies().stream()
+                .map(part -> new Part(
+                        part.sources().stream()
+                                .map(source -> SubTopology.topic(job, source))
+                                .collect(Collectors.toSet()),
+                        part.stores().stream()
+                                .map(store -> store.changelog(job))
+                                .collect(Collectors.toSet()),
+                        part.written().stream()
+                                .map(written -> Plan.repartitionTopic(job, written))
+                                .collect(Collectors.toSet())))
+                .toList();
     }
 
     @Override
@@ -43,7 +51,8 @@ record DslFlow(String job, Plan plan) implements Flow {
     public Optional<String> lacks(Function<String, OptionalInt> partitions) {
         Set<String> missing = new TreeSet<>();
         for (Operator operator : plan.operators()) {
-            if (operator instanceof Operator.Source source && partitions.apply(source.topic()).isEmpty()) {
+            if (operator instanceof Operator.Source source
+                    && partitions.apply(source.topic()).isEmpty()) {
                 missing.add(source.topic());
             }
         }
@@ -54,11 +63,16 @@ record DslFlow(String job, Plan plan) implements Flow {
     public Layout layout(ToIntFunction<String> counts) {
         Partitions partitions = Partitions.of(job, plan, counts);
         List<InternalTopic> topics = new ArrayList<>();
-        partitions.repartition().forEach((name, count) -> topics.add(new InternalTopic(name, count, InternalTopic.Use.REPARTITION)));
+        partitions
+                .repartition()
+                .forEach((name, count) -> topics.add(new InternalTopic(name, count, InternalTopic.Use.REPARTITION)));
         List<SubTopology> parts = plan.subTopologies();
         for (int i = 0; i < parts.size(); i++) {
             int count = partitions.tasks().get(i);
-            parts.get(i).stores().forEach(store -> topics.add(new InternalTopic(store.changelog(job), count, InternalTopic.Use.CHANGELOG)));
+            parts.get(i)
+                    .stores()
+                    .forEach(store ->
+                            topics.add(new InternalTopic(store.changelog(job), count, InternalTopic.Use.CHANGELOG)));
         }
         return new Layout(partitions.tasks(), topics);
     }
@@ -66,6 +80,7 @@ record DslFlow(String job, Plan plan) implements Flow {
     @Override
     public Tasks begin(ToIntFunction<String> partitions) {
         List<SubTopology> parts = plan.subTopologies();
-        return (part, partition, partitionCounts, output) -> new PlannedTask(job, parts.get(part), partition, partitionCounts, output);
+        return (part, partition, partitionCounts, output) ->
+                new PlannedTask(job, parts.get(part), partition, partitionCounts, output);
     }
 }

@@ -90,7 +90,8 @@ final class RestJobRegistry {
             }
         }
         for (JobSpec spec : clusterJobs.values()) {
-            if (!spec.equals(local.get(spec.name())) && !jobs.get(spec.name()).map(Job::isFromFile).orElse(false)) {
+            if (!spec.equals(local.get(spec.name()))
+                    && !jobs.get(spec.name()).map(Job::isFromFile).orElse(false)) {
                 files.save(spec);
                 jobs.remove(spec.name());
                 jobs.add(spec, false);
@@ -101,7 +102,9 @@ final class RestJobRegistry {
 
     private Map<String, JobSpec> localJobs() {
         Map<String, JobSpec> local = new TreeMap<>();
-        jobs.list().stream().filter(job -> !job.isFromFile()).forEach(job -> local.put(job.spec().name(), job.spec()));
+        jobs.list().stream()
+                .filter(job -> !job.isFromFile())
+                .forEach(job -> local.put(job.spec().name(), job.spec()));
         return local;
     }
 
@@ -113,7 +116,8 @@ final class RestJobRegistry {
         }
         for (Map.Entry<String, byte[]> value : cluster.values(KIND).entrySet()) {
             try {
-                JobSpec spec = JobSpec.read(new ByteArrayInputStream(value.getValue()), "job " + value.getKey() + " of the cluster");
+                JobSpec spec = JobSpec.read(
+                        new ByteArrayInputStream(value.getValue()), "job " + value.getKey() + " of the cluster");
                 clusterJobs.put(spec.name(), spec);
             } catch (IllegalArgumentException e) {
                 LOG.warn("ignoring an invalid job definition from another node: {}", e.getMessage());

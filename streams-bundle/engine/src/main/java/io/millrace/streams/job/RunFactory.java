@@ -9,8 +9,8 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.FlowProgram;
-import io.millrace.streams.shard.Shard;
 import io.millrace.streams.plan.PlanBuilder;
+import io.millrace.streams.shard.Shard;
 import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +33,8 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
     Definition define(JobSpec spec, Plugin plugin, Map<String, String> provided) throws PluginException {
         String className = provided.get(spec.job());
         if (className == null) {
-            throw new PluginException("plugin " + plugin.name() + " " + plugin.version() + " does not provide the job " + spec.job()
-                    + ", which " + spec.name() + " runs; it provides " + provided.keySet());
+            throw new PluginException("plugin " + plugin.name() + " " + plugin.version() + " does not provide the job "
+                    + spec.job() + ", which " + spec.name() + " runs; it provides " + provided.keySet());
         }
         for (ProgramHost host : hosts) {
             if (className.equals(host.programs(plugin).get(spec.job()))) {
@@ -46,11 +46,16 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
             }
         }
         try (var _ = PluginScope.of(plugin)) {
-            return new Definition.Planned(PlanBuilder.of((StreamJob) plugin.load(className).getConstructor().newInstance(), spec.config()));
+            return new Definition.Planned(PlanBuilder.of(
+                    (StreamJob) plugin.load(className).getConstructor().newInstance(), spec.config()));
         } catch (Exception | LinkageError e) {
-            Throwable cause = e instanceof InvocationTargetException wrapped && wrapped.getCause() != null ? wrapped.getCause() : e;
-            throw new PluginException("job " + spec.name() + " (" + className + " of plugin " + plugin.name() + ") cannot be defined: "
-                    + (cause.getMessage() == null ? cause.toString() : cause.getMessage()), cause);
+            Throwable cause = e instanceof InvocationTargetException wrapped && wrapped.getCause() != null
+                    ? wrapped.getCause()
+                    : e;
+            throw new PluginException(
+                    "job " + spec.name() + " (" + className + " of plugin " + plugin.name() + ") cannot be defined: "
+                            + (cause.getMessage() == null ? cause.toString() : cause.getMessage()),
+                    cause);
         }
     }
 
@@ -66,12 +71,20 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
                     yield create(job, plugin, definition, mode, flow, _ -> flow);
                 }
                 case Definition.Hosted hosted -> {
-                    Optional<Flow> flow = hosted.program() instanceof FlowProgram program ? program.flow() : Optional.empty();
+                    Optional<Flow> flow =
+                            hosted.program() instanceof FlowProgram program ? program.flow() : Optional.empty();
                     if (flow.isEmpty()) {
                         deleteLocalState(spec, mode);
                         yield new HostedRun(spec, hosted.program(), logs, job.counters());
                     }
-                    yield create(job, plugin, definition, mode, flow.get(), shard -> shard.isAll() ? flow.get() : ((FlowProgram) hosted.program()).flow(shard.number()));
+                    yield create(
+                            job,
+                            plugin,
+                            definition,
+                            mode,
+                            flow.get(),
+                            shard ->
+                                    shard.isAll() ? flow.get() : ((FlowProgram) hosted.program()).flow(shard.number()));
                 }
             };
         } catch (IllegalArgumentException e) {
@@ -79,14 +92,37 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
         }
     }
 
-    private Run create(Job job, Plugin plugin, Definition definition, ShardPlacement.Mode mode, Flow flow, Function<Shard, Flow> flows) {
+    private Run create(
+            Job job,
+            Plugin plugin,
+            Definition definition,
+            ShardPlacement.Mode mode,
+            Flow flow,
+            Function<Shard, Flow> flows) {
         boolean distributed = mode == ShardPlacement.Mode.SHARDED;
-        Function<Shard, JobRun> shardFactory = shard -> new JobRun(job.spec(), definition, flows.apply(shard), plugin.classLoader(), broker, logs, job.counters(), shard,
+        Function<Shard, JobRun> shardFactory = shard -> new JobRun(
+                job.spec(),
+                definition,
+                flows.apply(shard),
+                plugin.classLoader(),
+                broker,
+                logs,
+                job.counters(),
+                shard,
                 distributed || broker.isForeign());
         // Always created, because the constructor validates the configuration.
         JobRun unsharded = shardFactory.apply(Shard.ALL);
         boolean sharded = definition instanceof Definition.Hosted;
-        return distributed ? new ShardedRun(job.spec(), job.counters(), definition, flow, logs, () -> placement.assignedShards(job.spec().name(), sharded), shardFactory) : unsharded;
+        return distributed
+                ? new ShardedRun(
+                        job.spec(),
+                        job.counters(),
+                        definition,
+                        flow,
+                        logs,
+                        () -> placement.assignedShards(job.spec().name(), sharded),
+                        shardFactory)
+                : unsharded;
     }
 
     /** Deletes the job's local state. It may be stale, because other nodes may have run the tasks since. */

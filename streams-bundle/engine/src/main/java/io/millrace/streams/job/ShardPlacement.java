@@ -2,9 +2,9 @@ package io.millrace.streams.job;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
-import io.millrace.streams.shard.ShardAssignor.Demand;
-import io.millrace.streams.shard.ShardAssignor;
 import io.millrace.streams.shard.Shard;
+import io.millrace.streams.shard.ShardAssignor;
+import io.millrace.streams.shard.ShardAssignor.Demand;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -30,16 +30,22 @@ final class ShardPlacement {
     static final String LEADER_ROLE = "streams";
     private static final String ASSIGNMENTS = "job-places";
     /**
-     * The kind of metadata value by which a node registers as a worker. The value is {@link #WORKER_MARKER}, followed by one
+     * The kind of metadata value by which a node registers as a worker. The value is {@link #WORKER_MARKER}, followed
+     * by one
      * line {@code SHARD_COUNT JOB_NAME} for each job defined in a file on that node.
      */
     private static final String WORKERS = "job-workers";
+
     private static final String WORKER_MARKER = "shares";
     /** Six shards divide evenly among two, three or six nodes. Each shard commits its own transactions. */
     private static final int MIN_SHARDS = 6;
 
     /** How this node runs jobs: not at all, as the only node, or by assigned shards. */
-    enum Mode { NONE, STANDALONE, SHARDED }
+    enum Mode {
+        NONE,
+        STANDALONE,
+        SHARDED
+    }
 
     private final Cluster cluster;
     private final IntSupplier id;
@@ -77,12 +83,16 @@ final class ShardPlacement {
     /** Explains why this node runs no jobs. */
     String idleReason() {
         ClusterNode holder = cluster.isShared() ? null : cluster.holder(LEADER_ROLE);
-        return cluster.isShared() ? "this node cannot reach the cluster, so jobs run on the other nodes" : holder == null ? "no node runs jobs yet"
-                : "jobs run on node " + holder.id();
+        return cluster.isShared()
+                ? "this node cannot reach the cluster, so jobs run on the other nodes"
+                : holder == null ? "no node runs jobs yet" : "jobs run on node " + holder.id();
     }
 
     private Set<Integer> liveNodes() {
-        return cluster.nodes().stream().filter(ClusterNode::live).map(ClusterNode::id).collect(Collectors.toCollection(TreeSet::new));
+        return cluster.nodes().stream()
+                .filter(ClusterNode::live)
+                .map(ClusterNode::id)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**
@@ -99,12 +109,16 @@ final class ShardPlacement {
         if (!sharded) {
             return Optional.of(nodes.getFirst() == node ? Set.of(Shard.ALL) : Set.of());
         }
-        return Optional.of(IntStream.range(0, nodes.size()).filter(number -> nodes.get(number) == node).mapToObj(number -> new Shard(number, nodes.size()))
+        return Optional.of(IntStream.range(0, nodes.size())
+                .filter(number -> nodes.get(number) == node)
+                .mapToObj(number -> new Shard(number, nodes.size()))
                 .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     private static List<Integer> parseNodeIds(byte[] value) {
-        return value == null ? List.of() : Arrays.stream(text(value).split(",")).map(Integer::valueOf).toList();
+        return value == null
+                ? List.of()
+                : Arrays.stream(text(value).split(",")).map(Integer::valueOf).toList();
     }
 
     private static String text(byte[] value) {
@@ -126,15 +140,22 @@ final class ShardPlacement {
         if (!cluster.isShared() || nodeId() < 0) {
             return;
         }
-        put(WORKERS, Integer.toString(nodeId()), jobs.stream().filter(Job::isFromFile).map(Job::spec).map(spec -> "\n" + shardCount(spec) + " " + spec.name())
-                .collect(Collectors.joining("", WORKER_MARKER, "")));
+        put(
+                WORKERS,
+                Integer.toString(nodeId()),
+                jobs.stream()
+                        .filter(Job::isFromFile)
+                        .map(Job::spec)
+                        .map(spec -> "\n" + shardCount(spec) + " " + spec.name())
+                        .collect(Collectors.joining("", WORKER_MARKER, "")));
         if (!cluster.has(LEADER_ROLE)) {
             return;
         }
         Map<String, List<Integer>> previous = new TreeMap<>();
         cluster.values(ASSIGNMENTS).forEach((job, nodes) -> previous.put(job, parseNodeIds(nodes)));
         Map<String, List<Integer>> next = ShardAssignor.assign(previous, demands(restJobs));
-        next.forEach((job, nodes) -> put(ASSIGNMENTS, job, nodes.stream().map(String::valueOf).collect(Collectors.joining(","))));
+        next.forEach((job, nodes) ->
+                put(ASSIGNMENTS, job, nodes.stream().map(String::valueOf).collect(Collectors.joining(","))));
         previous.keySet().stream().filter(job -> !next.containsKey(job)).forEach(job -> put(ASSIGNMENTS, job, ""));
     }
 
@@ -150,13 +171,20 @@ final class ShardPlacement {
         Map<String, Demand> demands = new HashMap<>();
         workers.forEach((node, files) -> {
             if (live.contains(Integer.valueOf(node))) {
-                text(files).lines().skip(1).map(line -> line.split(" ", 2)).forEach(job -> demands.merge(job[1], new Demand(Integer.parseInt(job[0]), Set.of(Integer.valueOf(node))),
-                        ShardPlacement::merge));
+                text(files)
+                        .lines()
+                        .skip(1)
+                        .map(line -> line.split(" ", 2))
+                        .forEach(job -> demands.merge(
+                                job[1],
+                                new Demand(Integer.parseInt(job[0]), Set.of(Integer.valueOf(node))),
+                                ShardPlacement::merge));
             }
         });
         for (JobSpec spec : restJobs) {
             Set<Integer> nodes = new TreeSet<>(live);
-            nodes.removeAll(demands.containsKey(spec.name()) ? demands.get(spec.name()).nodes() : Set.of());
+            nodes.removeAll(
+                    demands.containsKey(spec.name()) ? demands.get(spec.name()).nodes() : Set.of());
             if (!nodes.isEmpty()) {
                 demands.put(spec.name(), new Demand(shardCount(spec), nodes));
             }

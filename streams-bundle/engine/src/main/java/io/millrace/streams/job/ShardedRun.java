@@ -25,6 +25,7 @@ final class ShardedRun extends Run {
     private final Definition definition;
     /** The flow, resolved against the topics that existed at the last check. */
     private Flow flow;
+
     private final LocalLogs logs;
     private final Supplier<Optional<Set<Shard>>> assignment;
     private final Function<Shard, JobRun> shardFactory;
@@ -33,7 +34,13 @@ final class ShardedRun extends Run {
     private volatile boolean abandoned;
 
     /** @param assignment returns this node's current shards, or empty while the job has no assignment */
-    ShardedRun(JobSpec spec, JobCounters counters, Definition definition, Flow flow, LocalLogs logs, Supplier<Optional<Set<Shard>>> assignment,
+    ShardedRun(
+            JobSpec spec,
+            JobCounters counters,
+            Definition definition,
+            Flow flow,
+            LocalLogs logs,
+            Supplier<Optional<Set<Shard>>> assignment,
             Function<Shard, JobRun> shardFactory) {
         super(spec, counters);
         this.definition = definition;
@@ -95,8 +102,12 @@ final class ShardedRun extends Run {
                 created.start();
             }
         }
-        status = waitReason.map(reason -> new Status(JobState.WAITING, reason))
-                .orElse(currentAssignment.isEmpty() ? new Status(JobState.STARTING, "") : new Status(JobState.ELSEWHERE, "the job runs on other nodes"));
+        status = waitReason
+                .map(reason -> new Status(JobState.WAITING, reason))
+                .orElse(
+                        currentAssignment.isEmpty()
+                                ? new Status(JobState.STARTING, "")
+                                : new Status(JobState.ELSEWHERE, "the job runs on other nodes"));
     }
 
     private Optional<String> waitReason() {
@@ -112,7 +123,10 @@ final class ShardedRun extends Run {
     /** Returns the highest task count of any sub-topology. Shards with that number or a higher one have no tasks. */
     private int maxTaskCount() {
         try {
-            return flow.layout(topic -> logs.partitions(topic).orElse(0)).tasks().stream().mapToInt(Integer::intValue).max().orElse(1);
+            return flow.layout(topic -> logs.partitions(topic).orElse(0)).tasks().stream()
+                    .mapToInt(Integer::intValue)
+                    .max()
+                    .orElse(1);
         } catch (IllegalArgumentException e) {
             // The first shard reports the error.
             return 1;
@@ -121,8 +135,13 @@ final class ShardedRun extends Run {
 
     @Override
     Status status() {
-        return isStopping() ? status : shards.values().stream().filter(run -> !run.isStopping()).map(Run::status)
-                .min(Comparator.comparingInt(shardStatus -> JobState.WORST_FIRST.indexOf(shardStatus.state()))).orElse(status);
+        return isStopping()
+                ? status
+                : shards.values().stream()
+                        .filter(run -> !run.isStopping())
+                        .map(Run::status)
+                        .min(Comparator.comparingInt(shardStatus -> JobState.WORST_FIRST.indexOf(shardStatus.state())))
+                        .orElse(status);
     }
 
     @Override
@@ -170,6 +189,7 @@ final class ShardedRun extends Run {
 
     @Override
     Worker.Progress progress() {
-        return Worker.Progress.of(List.copyOf(shards.values()).stream().map(Run::progress).toList());
+        return Worker.Progress.of(
+                List.copyOf(shards.values()).stream().map(Run::progress).toList());
     }
 }

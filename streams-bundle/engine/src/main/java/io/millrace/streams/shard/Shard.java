@@ -29,13 +29,17 @@ public record Shard(int number, int count) implements Comparable<Shard> {
         return isAll() ? job + "-" + thread : job + "/" + count + "/" + number;
     }
 
-    /** Returns whether the id belongs to this job with a different shard count, and so may cover the same partitions. */
+    /**
+     * Returns whether the id belongs to this job with a different shard count, and so may cover the same partitions.
+     */
     public boolean conflictsWith(String job, String transactionalId) {
         if (!transactionalId.startsWith(job)) {
             return false;
         }
         String rest = transactionalId.substring(job.length());
-        return isAll() ? rest.matches("/\\d+/\\d+") : rest.matches("-\\d+") || rest.matches("/\\d+/\\d+") && !rest.startsWith("/" + count + "/");
+        return isAll()
+                ? rest.matches("/\\d+/\\d+")
+                : rest.matches("-\\d+") || rest.matches("/\\d+/\\d+") && !rest.startsWith("/" + count + "/");
     }
 
     @Override

@@ -12,7 +12,8 @@ import java.util.TreeSet;
 
 /**
  * A sticky assignor of job shards to nodes. It spreads each job's shards evenly, and moves a shard only to restore the
- * balance or because its node has left. A job with few partitions has tasks only in its first shards, so shards with the
+ * balance or because its node has left. A job with few partitions has tasks only in its first shards, so shards with
+ * the
  * same number are also balanced across jobs.
  */
 public final class ShardAssignor {
@@ -41,7 +42,8 @@ public final class ShardAssignor {
         ShardAssignor assignor = new ShardAssignor();
         Map<String, Demand> assignable = new TreeMap<>(demands);
         assignable.values().removeIf(demand -> demand.nodes().isEmpty());
-        assignable.forEach((job, demand) -> assignor.retainPrevious(job, previous.getOrDefault(job, List.of()), demand));
+        assignable.forEach(
+                (job, demand) -> assignor.retainPrevious(job, previous.getOrDefault(job, List.of()), demand));
         assignable.forEach(assignor::balance);
         return assignor.assignment;
     }
@@ -78,14 +80,21 @@ public final class ShardAssignor {
             }
         }
         while (true) {
-            int mostLoaded = eligible.stream().max(Comparator.comparingInt(node -> Collections.frequency(nodes, node))).orElseThrow();
-            int leastLoaded = eligible.stream().min(Comparator.comparingInt(node -> Collections.frequency(nodes, node))).orElseThrow();
+            int mostLoaded = eligible.stream()
+                    .max(Comparator.comparingInt(node -> Collections.frequency(nodes, node)))
+                    .orElseThrow();
+            int leastLoaded = eligible.stream()
+                    .min(Comparator.comparingInt(node -> Collections.frequency(nodes, node)))
+                    .orElseThrow();
             if (Collections.frequency(nodes, mostLoaded) - Collections.frequency(nodes, leastLoaded) < 2) {
                 return;
             }
             int moved = UNASSIGNED;
             for (int number = 0; number < nodes.size(); number++) {
-                if (nodes.get(number) == mostLoaded && (moved == UNASSIGNED || count(mostLoaded, number) - count(leastLoaded, number) > count(mostLoaded, moved) - count(leastLoaded, moved))) {
+                if (nodes.get(number) == mostLoaded
+                        && (moved == UNASSIGNED
+                                || count(mostLoaded, number) - count(leastLoaded, number)
+                                        > count(mostLoaded, moved) - count(leastLoaded, moved))) {
                     moved = number;
                 }
             }
@@ -94,7 +103,9 @@ public final class ShardAssignor {
     }
 
     private int leastLoadedNode(List<Integer> nodes, Set<Integer> eligible, int number) {
-        return eligible.stream().min(Comparator.<Integer>comparingInt(node -> Collections.frequency(nodes, node)).thenComparingInt(node -> count(node, number)))
+        return eligible.stream()
+                .min(Comparator.<Integer>comparingInt(node -> Collections.frequency(nodes, node))
+                        .thenComparingInt(node -> count(node, number)))
                 .orElseThrow();
     }
 }

@@ -23,7 +23,14 @@ final class SourcePartition extends InputPartition {
     private Object headKey;
     private Object headValue;
 
-    SourcePartition(String topic, int partition, Serde<Object> keySerde, Serde<Object> valueSerde, TimestampExtractor extractor, boolean table, Step firstStep,
+    SourcePartition(
+            String topic,
+            int partition,
+            Serde<Object> keySerde,
+            Serde<Object> valueSerde,
+            TimestampExtractor extractor,
+            boolean table,
+            Step firstStep,
             Counters counters) {
         super(topic, partition);
         this.keySerde = keySerde;
@@ -41,8 +48,11 @@ final class SourcePartition extends InputPartition {
     @Override
     protected long decode(Record record) {
         headKey = record.hasKey() ? keySerde.deserializer().deserialize(topic(), Utils.toArray(record.key())) : null;
-        headValue = record.hasValue() ? valueSerde.deserializer().deserialize(topic(), Utils.toArray(record.value())) : null;
-        long timestamp = extractor == null ? record.timestamp() : extractor.extract(toConsumerRecord(record), partitionTime);
+        headValue = record.hasValue()
+                ? valueSerde.deserializer().deserialize(topic(), Utils.toArray(record.value()))
+                : null;
+        long timestamp =
+                extractor == null ? record.timestamp() : extractor.extract(toConsumerRecord(record), partitionTime);
         if (timestamp < 0) {
             counters.dropped++;
         }
@@ -59,7 +69,17 @@ final class SourcePartition extends InputPartition {
     }
 
     private ConsumerRecord<Object, Object> toConsumerRecord(Record record) {
-        return new ConsumerRecord<>(topic(), partition(), record.offset(), record.timestamp(), TimestampType.CREATE_TIME, record.keySize(),
-                record.valueSize(), headKey, headValue, new RecordHeaders(record.headers()), Optional.empty());
+        return new ConsumerRecord<>(
+                topic(),
+                partition(),
+                record.offset(),
+                record.timestamp(),
+                TimestampType.CREATE_TIME,
+                record.keySize(),
+                record.valueSize(),
+                headKey,
+                headValue,
+                new RecordHeaders(record.headers()),
+                Optional.empty());
     }
 }

@@ -52,6 +52,7 @@ class LogProducerTest {
 
     @TempDir
     private Path directory;
+
     private RunningBroker broker;
 
     @BeforeEach
@@ -79,8 +80,10 @@ class LogProducerTest {
     }
 
     private List<ConsumerRecord<String, String>> read(int count, String isolation) {
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(broker.client("isolation.level", isolation, "auto.offset.reset", "earliest"),
-                new StringDeserializer(), new StringDeserializer())) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                broker.client("isolation.level", isolation, "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
             consumer.assign(List.of(OUT));
             List<ConsumerRecord<String, String>> records = new ArrayList<>();
             long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
@@ -110,7 +113,9 @@ class LogProducerTest {
             assertThat(committed(2)).containsExactly("a", "c");
             // Each transaction has a marker.
             assertThat(List.of(first.get().offset(), last.get().offset())).containsExactly(0L, 4L);
-            assertThat(read(3, "read_uncommitted")).extracting(ConsumerRecord::value).containsExactly("a", "b", "c");
+            assertThat(read(3, "read_uncommitted"))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("a", "b", "c");
         }
     }
 
@@ -137,7 +142,8 @@ class LogProducerTest {
         Producer<byte[], byte[]> before = producer("one");
         before.beginTransaction();
         before.send(record("lost")).get();
-        try (KafkaProducer<String, String> after = new KafkaProducer<>(broker.client("transactional.id", "one"), new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> after = new KafkaProducer<>(
+                broker.client("transactional.id", "one"), new StringSerializer(), new StringSerializer())) {
             after.initTransactions();
             assertThatThrownBy(before::commitTransaction).isInstanceOf(ProducerFencedException.class);
             after.beginTransaction();
@@ -165,7 +171,8 @@ class LogProducerTest {
     }
 
     private OffsetAndMetadata committedOffset(String group) {
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(broker.client("group.id", group), new StringDeserializer(), new StringDeserializer())) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                broker.client("group.id", group), new StringDeserializer(), new StringDeserializer())) {
             return consumer.committed(Set.of(OUT)).get(OUT);
         }
     }
@@ -174,10 +181,12 @@ class LogProducerTest {
     void offsetsOfAGroupTakeEffectWithTheTransaction() {
         try (Producer<byte[], byte[]> producer = producer("one")) {
             producer.beginTransaction();
-            producer.sendOffsetsToTransaction(Map.of(OUT, new OffsetAndMetadata(3, "three")), new ConsumerGroupMetadata("readers"));
+            producer.sendOffsetsToTransaction(
+                    Map.of(OUT, new OffsetAndMetadata(3, "three")), new ConsumerGroupMetadata("readers"));
             producer.commitTransaction();
             producer.beginTransaction();
-            producer.sendOffsetsToTransaction(Map.of(OUT, new OffsetAndMetadata(5)), new ConsumerGroupMetadata("readers"));
+            producer.sendOffsetsToTransaction(
+                    Map.of(OUT, new OffsetAndMetadata(5)), new ConsumerGroupMetadata("readers"));
             producer.abortTransaction();
             assertThat(committedOffset("readers")).isEqualTo(new OffsetAndMetadata(3, "three"));
         }
@@ -188,9 +197,13 @@ class LogProducerTest {
         try (Producer<byte[], byte[]> producer = producer("one")) {
             producer.beginTransaction();
             producer.send(record("lost"));
-            assertThatThrownBy(() -> producer.sendOffsetsToTransaction(Map.of(OUT, new OffsetAndMetadata(3)),
-                    new ConsumerGroupMetadata("readers", 4, "stranger", Optional.empty()))).isInstanceOf(CommitFailedException.class);
-            assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class).hasCauseInstanceOf(CommitFailedException.class);
+            assertThatThrownBy(() -> producer.sendOffsetsToTransaction(
+                            Map.of(OUT, new OffsetAndMetadata(3)),
+                            new ConsumerGroupMetadata("readers", 4, "stranger", Optional.empty())))
+                    .isInstanceOf(CommitFailedException.class);
+            assertThatThrownBy(producer::commitTransaction)
+                    .isInstanceOf(KafkaException.class)
+                    .hasCauseInstanceOf(CommitFailedException.class);
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(record("new"));
@@ -205,8 +218,11 @@ class LogProducerTest {
         List<Exception> callbackErrors = new ArrayList<>();
         try (Producer<byte[], byte[]> producer = producer("one", "max.request.size", "5000")) {
             producer.beginTransaction();
-            Future<RecordMetadata> rejected = producer.send(new ProducerRecord<>("out", new byte[5000]), (_, failure) -> callbackErrors.add(failure));
-            assertThatThrownBy(rejected::get).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(RecordTooLargeException.class);
+            Future<RecordMetadata> rejected = producer.send(
+                    new ProducerRecord<>("out", new byte[5000]), (_, failure) -> callbackErrors.add(failure));
+            assertThatThrownBy(rejected::get)
+                    .isInstanceOf(ExecutionException.class)
+                    .hasCauseInstanceOf(RecordTooLargeException.class);
             assertThat(callbackErrors).singleElement().isInstanceOf(RecordTooLargeException.class);
             assertThatThrownBy(producer::commitTransaction).hasCauseInstanceOf(RecordTooLargeException.class);
             producer.abortTransaction();
@@ -229,18 +245,24 @@ class LogProducerTest {
     void aMissingTopicIsCreatedOnlyIfAutoCreationIsEnabled() throws Exception {
         try (Producer<byte[], byte[]> producer = producer("one", "max.block.ms", "2000")) {
             producer.beginTransaction();
-            assertThat(producer.send(new ProducerRecord<>("made", new byte[1])).get().offset()).isZero();
+            assertThat(producer.send(new ProducerRecord<>("made", new byte[1]))
+                            .get()
+                            .offset())
+                    .isZero();
             producer.commitTransaction();
             producer.beginTransaction();
-            assertThatThrownBy(producer.send(new ProducerRecord<>("made", 9, null, new byte[1]))::get).hasCauseInstanceOf(TimeoutException.class)
-                    .hasMessageContaining("Partition 9 of topic made with partition count 1 is not present in metadata");
+            assertThatThrownBy(producer.send(new ProducerRecord<>("made", 9, null, new byte[1]))::get)
+                    .hasCauseInstanceOf(TimeoutException.class)
+                    .hasMessageContaining(
+                            "Partition 9 of topic made with partition count 1 is not present in metadata");
             producer.abortTransaction();
         }
         stop();
         broker = new RunningBroker(directory, "auto.create.topics.enable", "false");
         try (Producer<byte[], byte[]> producer = producer("one", "max.block.ms", "2000")) {
             producer.beginTransaction();
-            assertThatThrownBy(producer.send(new ProducerRecord<>("absent", new byte[1]))::get).hasCauseInstanceOf(TimeoutException.class)
+            assertThatThrownBy(producer.send(new ProducerRecord<>("absent", new byte[1]))::get)
+                    .hasCauseInstanceOf(TimeoutException.class)
                     .hasMessageContaining("Topic absent not present in metadata");
             producer.abortTransaction();
         }
@@ -249,7 +271,8 @@ class LogProducerTest {
     @Test
     void anAbortFailsTheCallbacksOfUnsentRecords() {
         List<Exception> callbackErrors = new ArrayList<>();
-        try (Producer<byte[], byte[]> producer = producer("one", "linger.ms", "100000", "delivery.timeout.ms", "200000")) {
+        try (Producer<byte[], byte[]> producer =
+                producer("one", "linger.ms", "100000", "delivery.timeout.ms", "200000")) {
             producer.beginTransaction();
             producer.send(record("dropped"), (_, failure) -> callbackErrors.add(failure));
             producer.abortTransaction();
@@ -263,7 +286,9 @@ class LogProducerTest {
         producer.beginTransaction();
         Future<RecordMetadata> waiting = producer.send(record("never"));
         producer.close(Duration.ZERO);
-        assertThatThrownBy(waiting::get).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(KafkaException.class);
+        assertThatThrownBy(waiting::get)
+                .isInstanceOf(ExecutionException.class)
+                .hasCauseInstanceOf(KafkaException.class);
         assertThatThrownBy(() -> producer.send(record("late"))).isInstanceOf(IllegalStateException.class);
     }
 
@@ -277,7 +302,10 @@ class LogProducerTest {
         List<String> ours = new ArrayList<>();
         List<String> theirs = new ArrayList<>();
         try (Producer<byte[], byte[]> producer = producer("one", "batch.size", "2000", "linger.ms", "1");
-                Producer<byte[], byte[]> kafka = new KafkaProducer<>(broker.client("transactional.id", "two"), new ByteArraySerializer(), new ByteArraySerializer())) {
+                Producer<byte[], byte[]> kafka = new KafkaProducer<>(
+                        broker.client("transactional.id", "two"),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer())) {
             kafka.initTransactions();
             for (int transaction = 0; transaction < 5; transaction++) {
                 producer.beginTransaction();
@@ -286,8 +314,24 @@ class LogProducerTest {
                     byte[] key = new byte[random.nextInt(10)];
                     random.nextBytes(key);
                     byte[] value = random.nextInt(10) == 0 ? null : new byte[random.nextInt(300)];
-                    producer.send(new ProducerRecord<>("ours", null, 1_000L + i, key, value, List.of(new RecordHeader("number", new byte[] {(byte) i}))), recordingCallback(ours));
-                    kafka.send(new ProducerRecord<>("theirs", null, 1_000L + i, key, value, List.of(new RecordHeader("number", new byte[] {(byte) i}))), recordingCallback(theirs));
+                    producer.send(
+                            new ProducerRecord<>(
+                                    "ours",
+                                    null,
+                                    1_000L + i,
+                                    key,
+                                    value,
+                                    List.of(new RecordHeader("number", new byte[] {(byte) i}))),
+                            recordingCallback(ours));
+                    kafka.send(
+                            new ProducerRecord<>(
+                                    "theirs",
+                                    null,
+                                    1_000L + i,
+                                    key,
+                                    value,
+                                    List.of(new RecordHeader("number", new byte[] {(byte) i}))),
+                            recordingCallback(theirs));
                 }
                 producer.commitTransaction();
                 kafka.commitTransaction();
@@ -296,26 +340,34 @@ class LogProducerTest {
         assertThat(ours).hasSize(1500).containsExactlyInAnyOrderElementsOf(theirs);
         for (int partition = 0; partition < 5; partition++) {
             String prefix = partition + " ";
-            assertThat(ours.stream().filter(line -> line.startsWith(prefix))).containsExactlyElementsOf(theirs.stream().filter(line -> line.startsWith(prefix)).toList());
+            assertThat(ours.stream().filter(line -> line.startsWith(prefix)))
+                    .containsExactlyElementsOf(theirs.stream()
+                            .filter(line -> line.startsWith(prefix))
+                            .toList());
             assertThat(content("ours", partition)).isNotEmpty().isEqualTo(content("theirs", partition));
         }
     }
 
     private static Callback recordingCallback(List<String> lines) {
-        return (metadata, failure) -> lines.add(metadata.partition() + " " + metadata.offset() + " " + metadata.timestamp() + " " + metadata.serializedKeySize() + " "
-                + metadata.serializedValueSize() + " " + failure);
+        return (metadata, failure) ->
+                lines.add(metadata.partition() + " " + metadata.offset() + " " + metadata.timestamp() + " "
+                        + metadata.serializedKeySize() + " " + metadata.serializedValueSize() + " " + failure);
     }
 
     private List<String> content(String topic, int partition) {
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(broker.client("isolation.level", "read_committed"), new StringDeserializer(), new StringDeserializer())) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                broker.client("isolation.level", "read_committed"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
             TopicPartition read = new TopicPartition(topic, partition);
             consumer.assign(List.of(read));
             consumer.seekToBeginning(List.of(read));
             long end = consumer.endOffsets(List.of(read)).get(read);
             List<String> lines = new ArrayList<>();
             while (consumer.position(read) < end) {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> lines.add(record.offset() + " " + record.timestamp() + " " + record.key() + " " + record.value()
-                        + " " + record.headers()));
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(record -> lines.add(record.offset() + " " + record.timestamp() + " " + record.key()
+                                + " " + record.value() + " " + record.headers()));
             }
             return lines;
         }

@@ -38,7 +38,8 @@ class ProducerBatchTest {
     private static Header[] headers(Random random) {
         Header[] headers = new Header[random.nextInt(3) == 0 ? random.nextInt(4) : 0];
         for (int i = 0; i < headers.length; i++) {
-            headers[i] = new RecordHeader(List.of("", "trace", "größe", "\uD83D\uDC0B").get(random.nextInt(4)), bytes(random));
+            headers[i] = new RecordHeader(
+                    List.of("", "trace", "größe", "\uD83D\uDC0B").get(random.nextInt(4)), bytes(random));
         }
         return headers;
     }
@@ -61,19 +62,23 @@ class ProducerBatchTest {
         for (int round = 0; round < 200; round++) {
             Producer producer = new Producer(random.nextLong(Long.MAX_VALUE), (short) random.nextInt(Short.MAX_VALUE));
             int sequence = random.nextInt(Integer.MAX_VALUE);
-            ProducerBatch batch = new ProducerBatch(PARTITION, new byte[ProducerBatch.HEADER_SIZE + random.nextInt(1000)]);
+            ProducerBatch batch =
+                    new ProducerBatch(PARTITION, new byte[ProducerBatch.HEADER_SIZE + random.nextInt(1000)]);
             List<SimpleRecord> records = new ArrayList<>();
             for (int remaining = 1 + random.nextInt(random.nextBoolean() ? 3 : 80); remaining > 0; remaining--) {
-                SimpleRecord record = new SimpleRecord(timestamp(random), bytes(random), bytes(random), headers(random));
+                SimpleRecord record =
+                        new SimpleRecord(timestamp(random), bytes(random), bytes(random), headers(random));
                 byte[] key = Utils.toNullableArray(record.key());
                 byte[] value = Utils.toNullableArray(record.value());
                 int bound = ProducerBatch.maxRecordSize(key, value, record.headers());
                 int before = batch.size();
-                assertThat(batch.add(record.timestamp(), key, value, record.headers(), bound)).isEqualTo(records.size());
+                assertThat(batch.add(record.timestamp(), key, value, record.headers(), bound))
+                        .isEqualTo(records.size());
                 assertThat(batch.size() - before).isLessThanOrEqualTo(bound);
                 records.add(record);
             }
-            MemoryRecords expected = MemoryRecords.withTransactionalRecords(compression, producer.id(), producer.epoch(), sequence, records.toArray(SimpleRecord[]::new));
+            MemoryRecords expected = MemoryRecords.withTransactionalRecords(
+                    compression, producer.id(), producer.epoch(), sequence, records.toArray(SimpleRecord[]::new));
             MemoryRecords sealed = MemoryRecords.readableRecords(batch.seal(producer, sequence, compression));
             RecordBatch actualBatch = sealed.batches().iterator().next();
             actualBatch.ensureValid();
@@ -86,8 +91,20 @@ class ProducerBatchTest {
                 List<Record> expectedRecords = new ArrayList<>();
                 expected.records().forEach(expectedRecords::add);
                 assertThat(actualRecords).isEqualTo(expectedRecords);
-                assertThat(List.of(actualBatch.producerId(), actualBatch.producerEpoch(), actualBatch.baseSequence(), actualBatch.lastSequence(), actualBatch.maxTimestamp(), actualBatch.isTransactional()))
-                        .isEqualTo(List.of(producer.id(), producer.epoch(), sequence, expected.firstBatch().lastSequence(), expected.firstBatch().maxTimestamp(), true));
+                assertThat(List.of(
+                                actualBatch.producerId(),
+                                actualBatch.producerEpoch(),
+                                actualBatch.baseSequence(),
+                                actualBatch.lastSequence(),
+                                actualBatch.maxTimestamp(),
+                                actualBatch.isTransactional()))
+                        .isEqualTo(List.of(
+                                producer.id(),
+                                producer.epoch(),
+                                sequence,
+                                expected.firstBatch().lastSequence(),
+                                expected.firstBatch().maxTimestamp(),
+                                true));
             }
         }
     }

@@ -54,14 +54,21 @@ public final class RunningBroker implements AutoCloseable {
         for (int i = 0; i < settings.length; i += 2) {
             brokerSettings.put(settings[i], settings[i + 1]);
         }
-        ClassLoader loader = new ChildFirstLoader(moduleOf("BrokerServer"), moduleOf("log.LogStore"), moduleOf("quorum.Quorum"), KAFKA.toUri().toURL());
+        ClassLoader loader = new ChildFirstLoader(
+                moduleOf("BrokerServer"),
+                moduleOf("log.LogStore"),
+                moduleOf("quorum.Quorum"),
+                KAFKA.toUri().toURL());
         Class<?> config = loader.loadClass("io.millrace.broker.BrokerConfig");
         Class<?> server = loader.loadClass("io.millrace.broker.BrokerServer");
         Thread thread = Thread.currentThread();
         ClassLoader previousLoader = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);
         try {
-            broker = (Broker) server.getMethod("start", config).invoke(null, config.getMethod("with", Path.class, Map.class).invoke(null, directory, brokerSettings));
+            broker = (Broker) server.getMethod("start", config)
+                    .invoke(
+                            null,
+                            config.getMethod("with", Path.class, Map.class).invoke(null, directory, brokerSettings));
             logs = (LocalLogs) server.getMethod("localLogs").invoke(broker);
         } finally {
             thread.setContextClassLoader(previousLoader);
@@ -70,7 +77,9 @@ public final class RunningBroker implements AutoCloseable {
 
     private static URL moduleOf(String brokerClass) throws ClassNotFoundException {
         return Class.forName("io.millrace.broker." + brokerClass, false, RunningBroker.class.getClassLoader())
-                .getProtectionDomain().getCodeSource().getLocation();
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation();
     }
 
     public Broker broker() {
@@ -90,9 +99,12 @@ public final class RunningBroker implements AutoCloseable {
         return all;
     }
 
-    public void createTopic(String name, int partitions, Map<String, String> config) throws ExecutionException, InterruptedException {
+    public void createTopic(String name, int partitions, Map<String, String> config)
+            throws ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(client())) {
-            admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(config))).all().get();
+            admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(config)))
+                    .all()
+                    .get();
         }
     }
 

@@ -21,16 +21,21 @@ class JobReportTest {
     @Test
     void countersAreSummedAndTheWorstStateWins() throws Exception {
         JsonNode running = MAPPER.readTree("""
-                {"name": "words", "state": "RUNNING", "detail": "", "engine": "millrace", "tasks": 2, "records": 10, "lag": 1}""");
+            {"name": "words", "state": "RUNNING", "detail": "", "engine": "millrace", "tasks": 2, "records": 10, "lag": 1}\
+            """);
         JsonNode failed = MAPPER.readTree("""
-                {"name": "words", "state": "FAILED", "detail": "record lines-1@7 cannot be read", "engine": "millrace", "tasks": 1, "records": 5, "lag": 9}""");
+            {"name": "words", "state": "FAILED", "detail": "record lines-1@7 cannot be read", "engine": "millrace", "tasks": 1, "records": 5, "lag": 9}\
+            """);
         JsonNode elsewhere = MAPPER.readTree("""
-                {"name": "words", "state": "ELSEWHERE", "detail": "the job runs on other nodes"}""");
+            {"name": "words", "state": "ELSEWHERE", "detail": "the job runs on other nodes"}\
+            """);
 
         assertThat(report(Map.of(1, running, 2, failed, 3, elsewhere))).isEqualTo(MAPPER.readTree("""
-                {"name": "words", "state": "FAILED", "detail": "record lines-1@7 cannot be read", "engine": "millrace", "tasks": 3, "records": 15, "lag": 10,
-                 "nodes": [{"id": 1, "state": "RUNNING", "tasks": 2}, {"id": 2, "state": "FAILED", "tasks": 1}, {"id": 3, "state": "ELSEWHERE", "tasks": 0}]}"""));
-        assertThat(report(Map.of(1, elsewhere, 3, running)).path("state").asText()).isEqualTo("RUNNING");
+            {"name": "words", "state": "FAILED", "detail": "record lines-1@7 cannot be read", "engine": "millrace", "tasks": 3, "records": 15, "lag": 10,
+             "nodes": [{"id": 1, "state": "RUNNING", "tasks": 2}, {"id": 2, "state": "FAILED", "tasks": 1}, {"id": 3, "state": "ELSEWHERE", "tasks": 0}]}\
+            """));
+        assertThat(report(Map.of(1, elsewhere, 3, running)).path("state").asText())
+                .isEqualTo("RUNNING");
         assertThat(report(Map.of(1, running))).isEqualTo(running);
     }
 }

@@ -14,8 +14,8 @@ import io.millrace.streams.Produced;
 import io.millrace.streams.StreamsBuilder;
 import io.millrace.streams.TimeWindows;
 import io.millrace.streams.append.RunningBroker;
-import io.millrace.streams.shard.Shard;
 import io.millrace.streams.plan.PlanBuilder;
+import io.millrace.streams.shard.Shard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -67,17 +67,32 @@ class LateRecordsTest {
             broker.createTopic("counts", 1, Map.of());
             long now = System.currentTimeMillis();
             events.send(new ProducerRecord<>("events", 0, now, "key", "new")).get();
-            events.send(new ProducerRecord<>("events", 0, now - Duration.ofHours(3).toMillis(), "key", "old")).get();
+            events.send(new ProducerRecord<>(
+                            "events", 0, now - Duration.ofHours(3).toMillis(), "key", "old"))
+                    .get();
 
             JobSpec spec = new JobSpec("counting", "lambda", Map.of("commit.interval.ms", "10"));
-            Definition.Planned definition =
-                    new Definition.Planned(PlanBuilder.of(new LambdaJob(LateRecordsTest::countPerMinute), spec.config()));
+            Definition.Planned definition = new Definition.Planned(
+                    PlanBuilder.of(new LambdaJob(LateRecordsTest::countPerMinute), spec.config()));
             DslFlow flow = new DslFlow(spec.name(), definition.plan());
             JobCounters counters = new JobCounters();
-            ShardedRun run = new ShardedRun(spec, counters, definition, flow, broker.logs(),
+            ShardedRun run = new ShardedRun(
+                    spec,
+                    counters,
+                    definition,
+                    flow,
+                    broker.logs(),
                     () -> Optional.of(Set.of(Shard.ALL)),
-                    shard -> new JobRun(spec, definition, flow, getClass().getClassLoader(), broker.broker(),
-                            broker.logs(), counters, shard, true));
+                    shard -> new JobRun(
+                            spec,
+                            definition,
+                            flow,
+                            getClass().getClassLoader(),
+                            broker.broker(),
+                            broker.logs(),
+                            counters,
+                            shard,
+                            true));
             run.start();
             try {
                 assertThat(warnings.take()).startsWith("WARN job counting has dropped 1 late records");

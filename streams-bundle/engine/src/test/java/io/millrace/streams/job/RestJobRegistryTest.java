@@ -64,7 +64,7 @@ class RestJobRegistryTest {
 
         @Override
         public Subscription onChange(Runnable changed) {
-            return () -> { };
+            return () -> {};
         }
     }
 
@@ -76,11 +76,14 @@ class RestJobRegistryTest {
         private final RestJobRegistry registry;
 
         Node(String name, JobSpec... fileJobs) {
-            files = new JobFiles(directory.resolve(name).resolve("etc"), directory.resolve(name).resolve("data"));
+            files = new JobFiles(
+                    directory.resolve(name).resolve("etc"),
+                    directory.resolve(name).resolve("data"));
             List.of(fileJobs).forEach(spec -> jobs.add(spec, true));
             JobFiles.read(files.made(), error -> {
-                throw new AssertionError(error);
-            }).forEach(spec -> jobs.add(spec, false));
+                        throw new AssertionError(error);
+                    })
+                    .forEach(spec -> jobs.add(spec, false));
             registry = new RestJobRegistry(jobs, files);
             registry.setCluster(cluster);
         }

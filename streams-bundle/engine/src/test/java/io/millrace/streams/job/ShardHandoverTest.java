@@ -9,8 +9,8 @@ import io.millrace.streams.LambdaJob;
 import io.millrace.streams.Materialized;
 import io.millrace.streams.Produced;
 import io.millrace.streams.append.RunningBroker;
-import io.millrace.streams.shard.Shard;
 import io.millrace.streams.plan.PlanBuilder;
+import io.millrace.streams.shard.Shard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,16 +50,33 @@ class ShardHandoverTest {
 
         NodeRun(RunningBroker broker) throws Exception {
             JobSpec spec = new JobSpec("counting", "lambda", Map.of("commit.interval.ms", "10"));
-            Definition.Planned definition = new Definition.Planned(PlanBuilder.of(new LambdaJob(builder -> builder
-                    .stream("events", Consumed.with(Serdes.String(), Serdes.String()))
-                    .groupByKey(Grouped.with("by-key", Serdes.String(), Serdes.String()))
-                    .count(Materialized.with("count", Serdes.String(), Serdes.Long()))
-                    .toStream().map((key, count) -> KeyValue.pair(key, Long.toString(count)))
-                    .to("counts", Produced.with(Serdes.String(), Serdes.String()))), spec.config()));
+            Definition.Planned definition = new Definition.Planned(PlanBuilder.of(
+                    new LambdaJob(builder -> builder.stream("events", Consumed.with(Serdes.String(), Serdes.String()))
+                            .groupByKey(Grouped.with("by-key", Serdes.String(), Serdes.String()))
+                            .count(Materialized.with("count", Serdes.String(), Serdes.Long()))
+                            .toStream()
+                            .map((key, count) -> KeyValue.pair(key, Long.toString(count)))
+                            .to("counts", Produced.with(Serdes.String(), Serdes.String()))),
+                    spec.config()));
             DslFlow flow = new DslFlow(spec.name(), definition.plan());
             JobCounters counters = new JobCounters();
-            run = new ShardedRun(spec, counters, definition, flow, broker.logs(), () -> Optional.of(assigned), shard -> new JobRun(spec, definition, flow,
-                    getClass().getClassLoader(), broker.broker(), broker.logs(), counters, shard, true));
+            run = new ShardedRun(
+                    spec,
+                    counters,
+                    definition,
+                    flow,
+                    broker.logs(),
+                    () -> Optional.of(assigned),
+                    shard -> new JobRun(
+                            spec,
+                            definition,
+                            flow,
+                            getClass().getClassLoader(),
+                            broker.broker(),
+                            broker.logs(),
+                            counters,
+                            shard,
+                            true));
             run.start();
         }
 
@@ -85,9 +102,13 @@ class ShardHandoverTest {
         try (RunningBroker broker = new RunningBroker(directory)) {
             broker.createTopic("events", 1, Map.of());
             broker.createTopic("counts", 1, Map.of());
-            try (NodeRun previous = new NodeRun(broker); NodeRun next = new NodeRun(broker);
-                    KafkaProducer<String, String> events = new KafkaProducer<>(broker.client(), new StringSerializer(), new StringSerializer());
-                    KafkaConsumer<String, String> counts = new KafkaConsumer<>(broker.client("isolation.level", "read_committed"), new StringDeserializer(),
+            try (NodeRun previous = new NodeRun(broker);
+                    NodeRun next = new NodeRun(broker);
+                    KafkaProducer<String, String> events =
+                            new KafkaProducer<>(broker.client(), new StringSerializer(), new StringSerializer());
+                    KafkaConsumer<String, String> counts = new KafkaConsumer<>(
+                            broker.client("isolation.level", "read_committed"),
+                            new StringDeserializer(),
                             new StringDeserializer())) {
                 counts.assign(List.of(COUNTS));
                 counts.seekToBeginning(List.of(COUNTS));
@@ -106,8 +127,12 @@ class ShardHandoverTest {
                 // The previous owner detects that it is fenced even though it has no record to commit.
                 previous.awaitTasks(0);
                 count(events, counts, seen, 4);
-                assertThat(seen).as("each event is counted once").isEqualTo(LongStream.rangeClosed(1, 4).boxed().toList());
-                assertThat(policy(broker, "counting-job.checkpoint-changelog")).as("offsets are retained as long as the state").isEqualTo("compact");
+                assertThat(seen)
+                        .as("each event is counted once")
+                        .isEqualTo(LongStream.rangeClosed(1, 4).boxed().toList());
+                assertThat(policy(broker, "counting-job.checkpoint-changelog"))
+                        .as("offsets are retained as long as the state")
+                        .isEqualTo("compact");
             }
         }
     }
@@ -115,11 +140,18 @@ class ShardHandoverTest {
     private static String policy(RunningBroker broker, String topic) throws Exception {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try (Admin admin = Admin.create(broker.client())) {
-            return admin.describeConfigs(List.of(resource)).all().get().get(resource).get("cleanup.policy").value();
+            return admin.describeConfigs(List.of(resource))
+                    .all()
+                    .get()
+                    .get(resource)
+                    .get("cleanup.policy")
+                    .value();
         }
     }
 
-    private static void count(KafkaProducer<String, String> events, KafkaConsumer<String, String> counts, List<Long> seen, int until) throws Exception {
+    private static void count(
+            KafkaProducer<String, String> events, KafkaConsumer<String, String> counts, List<Long> seen, int until)
+            throws Exception {
         events.send(new ProducerRecord<>("events", "key", "event " + until)).get();
         while (seen.size() < until) {
             counts.poll(Duration.ofMillis(100)).forEach(count -> seen.add(Long.valueOf(count.value())));

@@ -22,6 +22,7 @@ class ShardPlacementTest {
 
     /** The cluster metadata that all nodes share. */
     private final Map<String, Map<String, byte[]>> values = new HashMap<>();
+
     private final Set<Integer> live = new TreeSet<>();
     private boolean shared = true;
 
@@ -36,7 +37,9 @@ class ShardPlacementTest {
         @Override
         public List<ClusterNode> nodes() {
             Set<Integer> known = new TreeSet<>(Set.of(1, 2, 3));
-            return known.stream().map(node -> new ClusterNode(node, "node-" + node, all.live.contains(node))).toList();
+            return known.stream()
+                    .map(node -> new ClusterNode(node, "node-" + node, all.live.contains(node)))
+                    .toList();
         }
 
         @Override
@@ -66,7 +69,7 @@ class ShardPlacementTest {
 
         @Override
         public Subscription onChange(Runnable changed) {
-            return () -> { };
+            return () -> {};
         }
     }
 
@@ -77,7 +80,9 @@ class ShardPlacementTest {
     /** Runs two rounds: all live nodes register in the first, so the leader assigns to all of them in the second. */
     private void assign(List<JobSpec> restJobs, Map<Integer, JobSpec> files) {
         for (int round = 0; round < 2; round++) {
-            live.forEach(node -> placement(node).registerAndAssign(restJobs, files.containsKey(node) ? List.of(new Job(files.get(node), true)) : List.of()));
+            live.forEach(node -> placement(node)
+                    .registerAndAssign(
+                            restJobs, files.containsKey(node) ? List.of(new Job(files.get(node), true)) : List.of()));
         }
     }
 
@@ -93,7 +98,10 @@ class ShardPlacementTest {
         Set<Shard> all = new HashSet<>();
         live.forEach(node -> all.addAll(shardsOf(node, "made")));
         assertThat(all).hasSize(6);
-        assertThat(shardsOf(1, "wide").size() + shardsOf(2, "wide").size() + shardsOf(3, "wide").size()).isEqualTo(8);
+        assertThat(shardsOf(1, "wide").size()
+                        + shardsOf(2, "wide").size()
+                        + shardsOf(3, "wide").size())
+                .isEqualTo(8);
         Set<Shard> second = shardsOf(2, "made");
         assertThat(second).hasSize(2);
 
@@ -101,14 +109,21 @@ class ShardPlacementTest {
         assign(List.of(REST_JOB), Map.of());
         assertThat(shardsOf(2, "made")).hasSize(3).containsAll(second);
         assertThat(shardsOf(1, "made")).isEmpty();
-        assertThat(placement(2).assignedShards("wide", true)).as("a job that was deleted").isEmpty();
+        assertThat(placement(2).assignedShards("wide", true))
+                .as("a job that was deleted")
+                .isEmpty();
     }
 
     @Test
     void anUnshardedJobRunsOnOneNode() {
         live.addAll(Set.of(1, 2, 3));
         assign(List.of(REST_JOB), Map.of());
-        assertThat(live.stream().map(node -> placement(node).assignedShards("made", false).orElseThrow()).filter(shards -> !shards.isEmpty()).toList()).containsExactly(Set.of(Shard.ALL));
+        assertThat(live.stream()
+                        .map(node ->
+                                placement(node).assignedShards("made", false).orElseThrow())
+                        .filter(shards -> !shards.isEmpty())
+                        .toList())
+                .containsExactly(Set.of(Shard.ALL));
     }
 
     @Test
@@ -118,7 +133,9 @@ class ShardPlacementTest {
         assertThat(shardsOf(1, "made")).isEmpty();
         assertThat(shardsOf(2, "made")).hasSize(3);
         assign(List.of(REST_JOB), Map.of(2, REST_JOB));
-        assertThat(shardsOf(2, "made")).as("its file defines a different job of that name").isEmpty();
+        assertThat(shardsOf(2, "made"))
+                .as("its file defines a different job of that name")
+                .isEmpty();
     }
 
     @Test

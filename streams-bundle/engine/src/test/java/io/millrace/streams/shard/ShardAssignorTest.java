@@ -40,15 +40,19 @@ class ShardAssignorTest {
                 }
                 demands.replaceAll((_, demand) -> new Demand(demand.shards(), Set.copyOf(nodes)));
                 Map<String, List<Integer>> next = ShardAssignor.assign(assignment, demands);
-                String description = "seed " + seed + ", step " + step + ": " + assignment + " -> " + next + " on " + nodes;
+                String description =
+                        "seed " + seed + ", step " + step + ": " + assignment + " -> " + next + " on " + nodes;
                 assertThat(next.keySet()).as(description).isEqualTo(demands.keySet());
                 next.values().forEach(shards -> {
                     assertThat(shards).as(description).hasSize(SHARDS).allMatch(nodes::contains);
                     assertThat(imbalance(shards, nodes)).as(description).isLessThanOrEqualTo(1);
                 });
                 if (leaves || nodes.equals(before)) {
-                    assignment.forEach((job, shards) -> IntStream.range(0, SHARDS).filter(number -> nodes.contains(shards.get(number)))
-                            .forEach(number -> assertThat(next.get(job).get(number)).as(description).isEqualTo(shards.get(number))));
+                    assignment.forEach((job, shards) -> IntStream.range(0, SHARDS)
+                            .filter(number -> nodes.contains(shards.get(number)))
+                            .forEach(number -> assertThat(next.get(job).get(number))
+                                    .as(description)
+                                    .isEqualTo(shards.get(number))));
                 }
                 assignment = next;
             }
@@ -56,13 +60,16 @@ class ShardAssignorTest {
     }
 
     private static int imbalance(List<Integer> shards, Set<Integer> nodes) {
-        List<Integer> counts = nodes.stream().map(node -> Collections.frequency(shards, node)).toList();
+        List<Integer> counts =
+                nodes.stream().map(node -> Collections.frequency(shards, node)).toList();
         return Collections.max(counts) - Collections.min(counts);
     }
 
     @Test
     void singlePartitionJobsAreSpreadOverAllNodes() {
-        Map<String, Demand> demands = IntStream.range(0, 9).boxed().collect(Collectors.toMap(job -> "job-" + job, _ -> new Demand(SHARDS, Set.of(1, 2, 3))));
+        Map<String, Demand> demands = IntStream.range(0, 9)
+                .boxed()
+                .collect(Collectors.toMap(job -> "job-" + job, _ -> new Demand(SHARDS, Set.of(1, 2, 3))));
 
         List<Integer> first = new ArrayList<>();
         ShardAssignor.assign(Map.of(), demands).values().forEach(shards -> first.add(shards.getFirst()));
@@ -72,9 +79,11 @@ class ShardAssignorTest {
 
     @Test
     void aJobIsAssignedOnlyToEligibleNodesAndStaysUnassignedWithoutAny() {
-        Map<String, Demand> demands = new HashMap<>(Map.of("here", new Demand(2, Set.of(2)), "nowhere", new Demand(2, Set.of())));
+        Map<String, Demand> demands =
+                new HashMap<>(Map.of("here", new Demand(2, Set.of(2)), "nowhere", new Demand(2, Set.of())));
 
-        assertThat(ShardAssignor.assign(Map.of("here", List.of(1, 2), "gone", List.of(1, 1)), demands)).isEqualTo(Map.of("here", List.of(2, 2)));
+        assertThat(ShardAssignor.assign(Map.of("here", List.of(1, 2), "gone", List.of(1, 1)), demands))
+                .isEqualTo(Map.of("here", List.of(2, 2)));
     }
 
     @Test
@@ -82,7 +91,8 @@ class ShardAssignorTest {
         Shard shard = new Shard(1, 6);
         assertThat(shard.transactionalId("a", 0)).isEqualTo("a/6/1");
         assertThat(List.of("a-0", "a-12", "a/8/1")).allMatch(id -> shard.conflictsWith("a", id));
-        assertThat(List.of("a/6/1", "a/6/0", "a-b-0", "ab-0", "b-0", "a-b/8/1", "a")).noneMatch(id -> shard.conflictsWith("a", id));
+        assertThat(List.of("a/6/1", "a/6/0", "a-b-0", "ab-0", "b-0", "a-b/8/1", "a"))
+                .noneMatch(id -> shard.conflictsWith("a", id));
         assertThat(Shard.ALL.conflictsWith("a", "a/6/1")).isTrue();
         assertThat(Shard.ALL.conflictsWith("a", "a-1")).isFalse();
     }

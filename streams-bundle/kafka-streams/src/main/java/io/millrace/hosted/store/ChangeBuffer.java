@@ -50,6 +50,7 @@ final class ChangeBuffer {
     private boolean sendOldValues;
     /** The head and tail of the list of changes to forward. */
     private PendingChange head;
+
     private PendingChange tail;
 
     ChangeBuffer(String store, boolean cached, Format format) {
@@ -157,8 +158,11 @@ final class ChangeBuffer {
         ProcessorRecordContext current = context.recordContext();
         try {
             context.setRecordContext(change.recordContext);
-            listener.apply(new Record<>(change.key.get(), new org.apache.kafka.streams.kstream.internals.Change<>(value, sendOldValues ? oldValue : null),
-                    change.recordContext.timestamp(), change.recordContext.headers()));
+            listener.apply(new Record<>(
+                    change.key.get(),
+                    new org.apache.kafka.streams.kstream.internals.Change<>(value, sendOldValues ? oldValue : null),
+                    change.recordContext.timestamp(),
+                    change.recordContext.headers()));
         } finally {
             context.setRecordContext(current);
         }
@@ -173,8 +177,13 @@ final class ChangeBuffer {
     private void writeChangelog(PendingChange change) {
         byte[] value = change.entry.value;
         if (logged && (value != null || change.inChangelog)) {
-            context.logChange(store, format.key(change), value == null ? null : format.value(value),
-                    format.timestamp(value, change.recordContext.timestamp()), NO_HEADERS, EMPTY_POSITION);
+            context.logChange(
+                    store,
+                    format.key(change),
+                    value == null ? null : format.value(value),
+                    format.timestamp(value, change.recordContext.timestamp()),
+                    NO_HEADERS,
+                    EMPTY_POSITION);
         }
         change.entry.change = null;
         if (value == null) {

@@ -5,7 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The heap budget that the state of all jobs shares. Thread-safe. */
 public final class HeapBudget {
 
-    /** The bytes per entry in addition to its key and value: wrapper objects, object headers and the hash table slot. */
+    /**
+     * The bytes per entry in addition to its key and value: wrapper objects, object headers and the hash table slot.
+     */
     static final int ENTRY_OVERHEAD = 120;
 
     private final long maxBytes;

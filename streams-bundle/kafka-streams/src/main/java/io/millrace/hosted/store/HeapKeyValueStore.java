@@ -30,6 +30,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     private final Map<Bytes, StoreEntry> entriesByKey = new HashMap<>();
     /** A sorted index of the same entries. Null until the first range query. */
     private NavigableMap<Bytes, StoreEntry> sorted;
+
     private long bytes;
     private boolean open;
 
@@ -63,7 +64,8 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     @Override
     public void init(StateStoreContext context, StateStore root) {
         changes.open((InternalProcessorContext<?, ?>) context, this::remove);
-        context.register(root, (RecordBatchingStateRestoreCallback) records -> records.forEach(record -> restore(Bytes.wrap(record.key()), record.value())));
+        context.register(root, (RecordBatchingStateRestoreCallback)
+                records -> records.forEach(record -> restore(Bytes.wrap(record.key()), record.value())));
         open = true;
     }
 

@@ -20,7 +20,11 @@ final class HeapSessionStore extends SegmentedHeapStore implements SessionStore<
     private static final long MIN_SEGMENT_INTERVAL_MS = 60_000;
 
     HeapSessionStore(String name, long retention, boolean cached) {
-        super(name, new TimeSegments(retention, Math.max(retention / 2, MIN_SEGMENT_INTERVAL_MS), !cached), cached, ChangelogFormats.PLAIN);
+        super(
+                name,
+                new TimeSegments(retention, Math.max(retention / 2, MIN_SEGMENT_INTERVAL_MS), !cached),
+                cached,
+                ChangelogFormats.PLAIN);
     }
 
     private static Windowed<Bytes> session(TimedEntry entry) {
@@ -60,7 +64,9 @@ final class HeapSessionStore extends SegmentedHeapStore implements SessionStore<
     }
 
     private List<TimedEntry> find(Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
-        return segments.fetch(keyFrom, keyTo, earliestEnd, Long.MAX_VALUE).stream().filter(entry -> entry.tieBreaker <= latestStart).toList();
+        return segments.fetch(keyFrom, keyTo, earliestEnd, Long.MAX_VALUE).stream()
+                .filter(entry -> entry.tieBreaker <= latestStart)
+                .toList();
     }
 
     @Override
@@ -74,17 +80,20 @@ final class HeapSessionStore extends SegmentedHeapStore implements SessionStore<
     }
 
     @Override
-    public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFindSessions(Bytes key, long earliestEnd, long latestStart) {
+    public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFindSessions(
+            Bytes key, long earliestEnd, long latestStart) {
         return sessions(find(key, key, earliestEnd, latestStart).reversed());
     }
 
     @Override
-    public KeyValueIterator<Windowed<Bytes>, byte[]> findSessions(Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
+    public KeyValueIterator<Windowed<Bytes>, byte[]> findSessions(
+            Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
         return sessions(find(keyFrom, keyTo, earliestEnd, latestStart));
     }
 
     @Override
-    public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFindSessions(Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
+    public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFindSessions(
+            Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
         return sessions(find(keyFrom, keyTo, earliestEnd, latestStart).reversed());
     }
 

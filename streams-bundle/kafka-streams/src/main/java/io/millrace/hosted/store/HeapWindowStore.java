@@ -1,8 +1,8 @@
 package io.millrace.hosted.store;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.kstream.internals.TimeWindow;
@@ -22,7 +22,13 @@ class HeapWindowStore extends SegmentedHeapStore implements WindowStore<Bytes, b
     private int sequence;
 
     /** @param retainDuplicates whether a key may have several values with the same timestamp */
-    HeapWindowStore(String name, long retention, long windowSize, boolean retainDuplicates, boolean cached, ChangeBuffer.Format format) {
+    HeapWindowStore(
+            String name,
+            long retention,
+            long windowSize,
+            boolean retainDuplicates,
+            boolean cached,
+            ChangeBuffer.Format format) {
         super(name, new TimeSegments(retention, Math.max(1, retention / SEGMENTS), true), cached, format);
         this.windowSize = windowSize;
         this.retainDuplicates = retainDuplicates;
@@ -69,7 +75,12 @@ class HeapWindowStore extends SegmentedHeapStore implements WindowStore<Bytes, b
     }
 
     private KeyValueIterator<Windowed<Bytes>, byte[]> windows(List<TimedEntry> entries) {
-        return SnapshotIterator.windows(entries, entry -> new Windowed<>(entry.key, new TimeWindow(entry.time, entry.time + windowSize < 0 ? Long.MAX_VALUE : entry.time + windowSize)));
+        return SnapshotIterator.windows(
+                entries,
+                entry -> new Windowed<>(
+                        entry.key,
+                        new TimeWindow(
+                                entry.time, entry.time + windowSize < 0 ? Long.MAX_VALUE : entry.time + windowSize)));
     }
 
     @Override

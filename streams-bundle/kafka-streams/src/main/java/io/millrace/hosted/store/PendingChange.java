@@ -17,6 +17,7 @@ final class PendingChange {
     boolean awaitingForward;
     /** The value that was last forwarded. */
     byte[] oldValue;
+
     PendingChange previous;
     PendingChange next;
 

@@ -48,10 +48,15 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
             droppedRecordsSensor.record();
             return;
         }
-        TimedEntry entry = value == null ? segments.find(key, time, tieBreaker) : segments.getOrCreate(key, time, tieBreaker);
+        TimedEntry entry =
+                value == null ? segments.find(key, time, tieBreaker) : segments.getOrCreate(key, time, tieBreaker);
         if (entry != null) {
             segments.updateHeapUsage(entry, value);
-            changes.put(entry.change == null ? serializeKey(entry) : entry.change.key, entry, segments.isWithinRetention(time) ? entry.value : null, value);
+            changes.put(
+                    entry.change == null ? serializeKey(entry) : entry.change.key,
+                    entry,
+                    segments.isWithinRetention(time) ? entry.value : null,
+                    value);
         }
     }
 
@@ -69,8 +74,10 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
     public final void init(StateStoreContext context, StateStore root) {
         InternalProcessorContext<?, ?> internal = (InternalProcessorContext<?, ?>) context;
         changes.open(internal, deleted -> segments.remove((TimedEntry) deleted.entry));
-        droppedRecordsSensor = TaskMetrics.droppedRecordsSensor(Thread.currentThread().getName(), context.taskId().toString(), internal.metrics());
-        context.register(root, (RecordBatchingStateRestoreCallback) records -> records.forEach(record -> restore(record.key(), record.value())));
+        droppedRecordsSensor = TaskMetrics.droppedRecordsSensor(
+                Thread.currentThread().getName(), context.taskId().toString(), internal.metrics());
+        context.register(root, (RecordBatchingStateRestoreCallback)
+                records -> records.forEach(record -> restore(record.key(), record.value())));
         open = true;
     }
 

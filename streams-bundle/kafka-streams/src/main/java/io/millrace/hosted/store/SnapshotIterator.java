@@ -16,7 +16,9 @@ class SnapshotIterator<K> implements KeyValueIterator<K, byte[]> {
     private int next;
 
     SnapshotIterator(List<TimedEntry> entries, Function<TimedEntry, K> key) {
-        this.snapshot = entries.stream().map(entry -> new KeyValue<>(key.apply(entry), entry.value.clone())).toList();
+        this.snapshot = entries.stream()
+                .map(entry -> new KeyValue<>(key.apply(entry), entry.value.clone()))
+                .toList();
     }
 
     /** The variant whose keys are window start times. */
@@ -28,7 +30,8 @@ class SnapshotIterator<K> implements KeyValueIterator<K, byte[]> {
     }
 
     /** Returns an iterator whose keys are windows or sessions. */
-    static KeyValueIterator<Windowed<Bytes>, byte[]> windows(List<TimedEntry> entries, Function<TimedEntry, Windowed<Bytes>> window) {
+    static KeyValueIterator<Windowed<Bytes>, byte[]> windows(
+            List<TimedEntry> entries, Function<TimedEntry, Windowed<Bytes>> window) {
         return new SnapshotIterator<>(entries, window);
     }
 

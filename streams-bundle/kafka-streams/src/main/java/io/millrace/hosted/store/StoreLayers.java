@@ -23,24 +23,36 @@ import org.apache.kafka.streams.state.internals.PlainToHeadersWindowStoreAdapter
 import org.apache.kafka.streams.state.internals.WrappedStateStore;
 
 /**
- * Inspects the wrappers of a Kafka Streams state store by reflection. From the outside in, they are a metered store with
+ * Inspects the wrappers of a Kafka Streams state store by reflection. From the outside in, they are a metered store
+ * with
  * the serdes, an optional cache, an optional changelog writer, and a bytes store. A single heap store can replace all
  * layers below the metered one.
  */
 public final class StoreLayers {
 
     /** The bytes stores that a heap store can replace without a change in behaviour. */
-    private static final Set<String> REPLACEABLE_STORES = Set.of("RocksDBStore", "RocksDBTimestampedStore", "InMemoryKeyValueStore", "RocksDBWindowStore",
-            "RocksDBTimestampedWindowStore", "InMemoryWindowStore", "RocksDBSessionStore", "InMemorySessionStore");
-    private static final List<String> WRAPPER_PREFIXES = List.of("Metered", "Caching", "ChangeLogging", "InMemoryTimestamped");
+    private static final Set<String> REPLACEABLE_STORES = Set.of(
+            "RocksDBStore",
+            "RocksDBTimestampedStore",
+            "InMemoryKeyValueStore",
+            "RocksDBWindowStore",
+            "RocksDBTimestampedWindowStore",
+            "InMemoryWindowStore",
+            "RocksDBSessionStore",
+            "InMemorySessionStore");
+
+    private static final List<String> WRAPPER_PREFIXES =
+            List.of("Metered", "Caching", "ChangeLogging", "InMemoryTimestamped");
     private static final String PACKAGE = "org.apache.kafka.streams.state.internals.";
 
     /** The instance fields of all layers by name. The outermost non-null value wins. */
     private final Map<String, Object> fields = new HashMap<>();
+
     private boolean cached;
     private boolean logged;
     /** Whether any layer has behaviour that the heap stores lack. */
     private boolean unsupported;
+
     private String innermost = "";
 
     private StoreLayers(StateStore store) {
@@ -65,12 +77,15 @@ public final class StoreLayers {
         innermost = type.getName().startsWith(PACKAGE) ? type.getSimpleName() : type.getName();
         cached |= innermost.startsWith("Caching");
         logged |= innermost.startsWith("ChangeLogging");
-        unsupported |= !REPLACEABLE_STORES.contains(innermost) && WRAPPER_PREFIXES.stream().noneMatch(innermost::startsWith);
+        unsupported |= !REPLACEABLE_STORES.contains(innermost)
+                && WRAPPER_PREFIXES.stream().noneMatch(innermost::startsWith);
         readFields(layer);
     }
 
     private void readFields(StateStore layer) {
-        for (Class<?> type = layer.getClass(); type != null && type.getName().startsWith(PACKAGE); type = type.getSuperclass()) {
+        for (Class<?> type = layer.getClass();
+                type != null && type.getName().startsWith(PACKAGE);
+                type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers())) {
                     try {
@@ -120,8 +135,13 @@ public final class StoreLayers {
             if (!inner.innermost.equals("RocksDBWindowStore")) {
                 return Optional.empty();
             }
-            HeapWindowStore windows = new HeapWindowStore(store.name(), inner.retention(), (Long) inner.fields.get("windowSize"),
-                    (Boolean) inner.fields.get("retainDuplicates"), false, ChangelogFormats.PLAIN);
+            HeapWindowStore windows = new HeapWindowStore(
+                    store.name(),
+                    inner.retention(),
+                    (Long) inner.fields.get("windowSize"),
+                    (Boolean) inner.fields.get("retainDuplicates"),
+                    false,
+                    ChangelogFormats.PLAIN);
             windows.disableLogging();
             storeField.set(adapter, windows);
             return Optional.of(new HeapLayer(store, windows));
@@ -136,14 +156,30 @@ public final class StoreLayers {
         } else if (type == MeteredKeyValueStore.class) {
             return Optional.of(meteredKeyValueStore(type, HeapKeyValueStore.plain(name, cached)));
         } else if (type == MeteredTimestampedWindowStore.class) {
-            return Optional.of(meteredWindowStore(type, new TimestampedHeapWindowStore(name, retention(), windowSize(), cached)));
+            return Optional.of(
+                    meteredWindowStore(type, new TimestampedHeapWindowStore(name, retention(), windowSize(), cached)));
         } else if (type == MeteredWindowStore.class) {
-            return Optional.of(meteredWindowStore(type, new HeapWindowStore(name, retention(), windowSize(), (Boolean) fields.get("retainDuplicates"), cached,
-                    ChangelogFormats.PLAIN)));
+            return Optional.of(meteredWindowStore(
+                    type,
+                    new HeapWindowStore(
+                            name,
+                            retention(),
+                            windowSize(),
+                            (Boolean) fields.get("retainDuplicates"),
+                            cached,
+                            ChangelogFormats.PLAIN)));
         } else if (type == MeteredSessionStore.class) {
             HeapSessionStore sessions = new HeapSessionStore(name, retention(), cached);
-            return Optional.of(new HeapLayer(construct(type, new Class<?>[] {SessionStore.class, String.class, Serde.class, Serde.class, Time.class}, sessions, "heap",
-                    fields.get("keySerde"), fields.get("valueSerde"), Time.SYSTEM), sessions));
+            return Optional.of(new HeapLayer(
+                    construct(
+                            type,
+                            new Class<?>[] {SessionStore.class, String.class, Serde.class, Serde.class, Time.class},
+                            sessions,
+                            "heap",
+                            fields.get("keySerde"),
+                            fields.get("valueSerde"),
+                            Time.SYSTEM),
+                    sessions));
         }
         return Optional.empty();
     }
@@ -151,7 +187,10 @@ public final class StoreLayers {
     /** Returns the time before which a Kafka Streams window store has expired all entries, or 0 if unknown. */
     public static long oldestRetainedTime(StateStore windows) {
         Map<String, Object> values = new StoreLayers(windows).fields;
-        return values.get("observedStreamTime") instanceof Long now && values.get("retentionPeriod") instanceof Long retention ? Math.max(0, now - retention) : 0;
+        return values.get("observedStreamTime") instanceof Long now
+                        && values.get("retentionPeriod") instanceof Long retention
+                ? Math.max(0, now - retention)
+                : 0;
     }
 
     /** @param typed the metered store that processors use, which wraps {@code bytes} */
@@ -166,13 +205,32 @@ public final class StoreLayers {
     }
 
     private HeapLayer meteredKeyValueStore(Class<?> type, HeapKeyValueStore table) {
-        return new HeapLayer(construct(type, new Class<?>[] {KeyValueStore.class, String.class, Time.class, Serde.class, Serde.class}, table, "heap", Time.SYSTEM,
-                fields.get("keySerde"), fields.get("valueSerde")), table);
+        return new HeapLayer(
+                construct(
+                        type,
+                        new Class<?>[] {KeyValueStore.class, String.class, Time.class, Serde.class, Serde.class},
+                        table,
+                        "heap",
+                        Time.SYSTEM,
+                        fields.get("keySerde"),
+                        fields.get("valueSerde")),
+                table);
     }
 
     private HeapLayer meteredWindowStore(Class<?> type, HeapWindowStore windows) {
-        return new HeapLayer(construct(type, new Class<?>[] {WindowStore.class, long.class, String.class, Time.class, Serde.class, Serde.class}, windows, windowSize(), "heap",
-                Time.SYSTEM, fields.get("keySerde"), fields.get("valueSerde")), windows);
+        return new HeapLayer(
+                construct(
+                        type,
+                        new Class<?>[] {
+                            WindowStore.class, long.class, String.class, Time.class, Serde.class, Serde.class
+                        },
+                        windows,
+                        windowSize(),
+                        "heap",
+                        Time.SYSTEM,
+                        fields.get("keySerde"),
+                        fields.get("valueSerde")),
+                windows);
     }
 
     /** Calls a package-private constructor, which Kafka Streams otherwise calls only from its store builders. */

@@ -59,7 +59,9 @@ final class TimeSegments {
     }
 
     private long oldestRetainedTime() {
-        return exactExpiry ? observedStreamTime - retention + 1 : Math.floorDiv(observedStreamTime - retention, segmentInterval) * segmentInterval;
+        return exactExpiry
+                ? observedStreamTime - retention + 1
+                : Math.floorDiv(observedStreamTime - retention, segmentInterval) * segmentInterval;
     }
 
     private Map<Bytes, TimedEntry> segment(long time) {
@@ -144,7 +146,10 @@ final class TimeSegments {
             return found;
         }
         // Entries are linked from newest to oldest, so collect them in that order.
-        for (Map<Bytes, TimedEntry> segment : segments.subMap(Math.floorDiv(first, segmentInterval), true, Math.floorDiv(to, segmentInterval), true).descendingMap().values()) {
+        for (Map<Bytes, TimedEntry> segment : segments.subMap(
+                        Math.floorDiv(first, segmentInterval), true, Math.floorDiv(to, segmentInterval), true)
+                .descendingMap()
+                .values()) {
             for (TimedEntry entry = segment.get(key); entry != null && entry.time >= first; entry = entry.older) {
                 if (entry.time <= to && entry.value != null) {
                     found.add(entry);
@@ -165,7 +170,9 @@ final class TimeSegments {
         if (to < first) {
             return found;
         }
-        for (Map<Bytes, TimedEntry> segment : segments.subMap(Math.floorDiv(first, segmentInterval), true, Math.floorDiv(to, segmentInterval), true).values()) {
+        for (Map<Bytes, TimedEntry> segment : segments.subMap(
+                        Math.floorDiv(first, segmentInterval), true, Math.floorDiv(to, segmentInterval), true)
+                .values()) {
             segment.forEach((key, newest) -> {
                 if ((fromKey == null || key.compareTo(fromKey) >= 0) && (toKey == null || key.compareTo(toKey) <= 0)) {
                     for (TimedEntry entry = newest; entry != null && entry.time >= first; entry = entry.older) {
@@ -176,13 +183,16 @@ final class TimeSegments {
                 }
             });
         }
-        found.sort(Comparator.<TimedEntry>comparingLong(entry -> entry.time).thenComparing(entry -> entry.key).thenComparingLong(entry -> entry.tieBreaker));
+        found.sort(Comparator.<TimedEntry>comparingLong(entry -> entry.time)
+                .thenComparing(entry -> entry.key)
+                .thenComparingLong(entry -> entry.tieBreaker));
         return found;
     }
 
     /** Updates the heap usage. Call it before the entry's value changes. */
     void updateHeapUsage(TimedEntry entry, byte[] value) {
-        bytes += StoreEntry.heapBytes(entry.key.get().length, value) - StoreEntry.heapBytes(entry.key.get().length, entry.value);
+        bytes += StoreEntry.heapBytes(entry.key.get().length, value)
+                - StoreEntry.heapBytes(entry.key.get().length, entry.value);
     }
 
     long bytes() {

@@ -1,6 +1,7 @@
 package io.millrace.hosted.task;
 
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.StateRestoreListener;
@@ -9,7 +10,6 @@ import org.apache.kafka.streams.processor.internals.GlobalStreamThread;
 import org.apache.kafka.streams.processor.internals.ProcessorTopology;
 import org.apache.kafka.streams.processor.internals.StateDirectory;
 import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
-import org.apache.kafka.common.TopicPartition;
 
 /** The global stores of a topology, kept up to date by Kafka Streams' own GlobalStreamThread. */
 final class GlobalTables implements AutoCloseable {
@@ -43,13 +43,23 @@ final class GlobalTables implements AutoCloseable {
     }
 
     /** Starts the thread, and blocks until the global stores have caught up with their topics. */
-    static GlobalTables start(String job, ProcessorTopology topology, StreamsConfig config, StreamsMetricsImpl metrics) {
+    static GlobalTables start(
+            String job, ProcessorTopology topology, StreamsConfig config, StreamsMetricsImpl metrics) {
         StateDirectory directory = new StateDirectory(config, Time.SYSTEM, topology.hasPersistentGlobalStore(), false);
         // Also locks the state directory.
         directory.initializeProcessId();
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        GlobalStreamThread thread = new GlobalStreamThread(topology, config, new DefaultKafkaClientSupplier().getGlobalConsumer(config.getGlobalConsumerConfigs(job)),
-                directory, 0, metrics, Time.SYSTEM, job + "-global", NO_OP_LISTENER, e -> failure.compareAndSet(null, e));
+        GlobalStreamThread thread = new GlobalStreamThread(
+                topology,
+                config,
+                new DefaultKafkaClientSupplier().getGlobalConsumer(config.getGlobalConsumerConfigs(job)),
+                directory,
+                0,
+                metrics,
+                Time.SYSTEM,
+                job + "-global",
+                NO_OP_LISTENER,
+                e -> failure.compareAndSet(null, e));
         GlobalTables tables = new GlobalTables(thread, directory, failure);
         try {
             thread.start();

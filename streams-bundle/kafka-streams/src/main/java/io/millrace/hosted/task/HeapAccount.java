@@ -4,7 +4,8 @@ import io.millrace.hosted.store.HeapBudget;
 import io.millrace.streams.flow.AnotherLifeException;
 
 /**
- * One job's use of the shared heap budget. When the budget is exhausted, the job restarts with Kafka Streams' own stores
+ * One job's use of the shared heap budget. When the budget is exhausted, the job restarts with Kafka Streams' own
+ * stores
  * on disk. Thread-safe.
  */
 final class HeapAccount {
@@ -33,7 +34,8 @@ final class HeapAccount {
     void reserve(long bytes) {
         if (!budget.reserve(bytes) && bytes > 0) {
             full = true;
-            throw new AnotherLifeException("its state exceeds the " + (budget.maxBytes() >> 20) + " MB of heap available to stream jobs and moves to disk");
+            throw new AnotherLifeException("its state exceeds the " + (budget.maxBytes() >> 20)
+                    + " MB of heap available to stream jobs and moves to disk");
         }
     }
 

@@ -43,7 +43,9 @@ public final class PatternSources {
         return topology;
     }
 
-    /** Returns a filter for matching topics, or empty if no source has a pattern. The job's internal topics never match. */
+    /**
+     * Returns a filter for matching topics, or empty if no source has a pattern. The job's internal topics never match.
+     */
     public static Optional<Predicate<String>> pattern(InternalTopologyBuilder topology, String job) {
         Collection<Pattern> patterns = List.copyOf(patterns(topology).values());
         if (patterns.isEmpty()) {
@@ -51,41 +53,53 @@ public final class PatternSources {
         }
         // A consumer's subscription ignores the pattern's flags, so a topic must match both forms.
         Pattern subscription = Nodes.subscription(topology);
-        return Optional.of(topic -> subscription.matcher(topic).matches() && patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches())
+        return Optional.of(topic -> subscription.matcher(topic).matches()
+                && patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches())
                 && !(topic.startsWith(job + "-") && (topic.endsWith("-changelog") || topic.endsWith("-repartition"))));
     }
 
     /**
-     * Describes the patterns that need a matching topic before the topology can run. An unmatched pattern blocks the job
+     * Describes the patterns that need a matching topic before the topology can run. An unmatched pattern blocks the
+     * job
      * only if no other source has a topic, or if a repartition topic takes its partition count from that pattern.
      *
      * @param topology   the topology, subscribed to the existing topics
      * @param partitions returns a topic's partition count, or empty if the topic does not exist
      */
-    public static Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
+    public static Optional<String> waitReason(
+            InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
         Collection<TopicsInfo> parts = topology.subtopologyToTopicsInfo().values();
         Set<String> sizedByInputs = new HashSet<>();
-        parts.forEach(part -> part.repartitionSourceTopics.values().stream().filter(topic -> topic.numberOfPartitions().isEmpty()).map(InternalTopicConfig::name)
+        parts.forEach(part -> part.repartitionSourceTopics.values().stream()
+                .filter(topic -> topic.numberOfPartitions().isEmpty())
+                .map(InternalTopicConfig::name)
                 .forEach(sizedByInputs::add));
         Set<String> unmatched = new TreeSet<>();
         boolean isNeeded = false;
         boolean isAnyRead = false;
         for (TopicsInfo part : parts) {
-            if (part.repartitionSourceTopics.isEmpty() && part.sourceTopics.stream().allMatch(topic -> partitions.apply(topic).isEmpty())) {
+            if (part.repartitionSourceTopics.isEmpty()
+                    && part.sourceTopics.stream()
+                            .allMatch(topic -> partitions.apply(topic).isEmpty())) {
                 unmatched.addAll(part.sourceTopics);
                 isNeeded |= !Collections.disjoint(part.sinkTopics, sizedByInputs);
             } else {
                 isAnyRead |= part.sourceTopics.size() > part.repartitionSourceTopics.size();
             }
         }
-        return unmatched.isEmpty() || isAnyRead && !isNeeded ? Optional.empty() : Optional.of("waits for a topic that matches " + String.join(" or ", unmatched));
+        return unmatched.isEmpty() || isAnyRead && !isNeeded
+                ? Optional.empty()
+                : Optional.of("waits for a topic that matches " + String.join(" or ", unmatched));
     }
 
     /** Returns the patterns whose offset reset strategy is neither earliest nor latest. */
     public static List<String> withUnsupportedResetStrategy(InternalTopologyBuilder topology) {
         List<String> found = new ArrayList<>();
-        PatternSources.<Set<Pattern>>readField(topology, "noneResetPatterns").forEach(pattern -> found.add(pattern.pattern()));
-        PatternSources.<Map<Pattern, ?>>readField(topology, "durationResetPatterns").keySet().forEach(pattern -> found.add(pattern.pattern()));
+        PatternSources.<Set<Pattern>>readField(topology, "noneResetPatterns")
+                .forEach(pattern -> found.add(pattern.pattern()));
+        PatternSources.<Map<Pattern, ?>>readField(topology, "durationResetPatterns")
+                .keySet()
+                .forEach(pattern -> found.add(pattern.pattern()));
         return found;
     }
 
@@ -101,7 +115,8 @@ public final class PatternSources {
             field.setAccessible(true);
             return (T) field.get(topology);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("unsupported version of Kafka Streams: cannot read InternalTopologyBuilder." + name, e);
+            throw new IllegalStateException(
+                    "unsupported version of Kafka Streams: cannot read InternalTopologyBuilder." + name, e);
         }
     }
 }

@@ -42,23 +42,43 @@ final class PunctuationScheduler {
     }
 
     Cancellable add(ProcessorNode<?, ?, ?, ?> node, Duration interval, PunctuationType type, Punctuator callback) {
-        return add(node, type == PunctuationType.WALL_CLOCK_TIME ? now + interval.toMillis() : 0, interval, type, callback, false);
+        return add(
+                node,
+                type == PunctuationType.WALL_CLOCK_TIME ? now + interval.toMillis() : 0,
+                interval,
+                type,
+                callback,
+                false);
     }
 
-    Cancellable add(ProcessorNode<?, ?, ?, ?> node, Instant start, Duration interval, PunctuationType type, Punctuator callback) {
+    Cancellable add(
+            ProcessorNode<?, ?, ?, ?> node,
+            Instant start,
+            Duration interval,
+            PunctuationType type,
+            Punctuator callback) {
         if (start.isBefore(Instant.EPOCH)) {
-            throw new IllegalArgumentException("punctuation start time " + start + " is invalid; it must not be before 1970");
+            throw new IllegalArgumentException(
+                    "punctuation start time " + start + " is invalid; it must not be before 1970");
         }
         return add(node, start.toEpochMilli(), interval, type, callback, true);
     }
 
-    private Cancellable add(ProcessorNode<?, ?, ?, ?> node, long start, Duration interval, PunctuationType type, Punctuator callback, boolean anchored) {
+    private Cancellable add(
+            ProcessorNode<?, ?, ?, ?> node,
+            long start,
+            Duration interval,
+            PunctuationType type,
+            Punctuator callback,
+            boolean anchored) {
         if (node == null) {
-            throw new IllegalStateException("a processor called schedule() outside of init(), process() or a punctuator");
+            throw new IllegalStateException(
+                    "a processor called schedule() outside of init(), process() or a punctuator");
         }
         long millis = interval.toMillis();
         if (millis < 1) {
-            throw new IllegalArgumentException("processor " + node.name() + " schedules a punctuator every " + interval + "; the interval must be at least 1 ms");
+            throw new IllegalArgumentException("processor " + node.name() + " schedules a punctuator every " + interval
+                    + "; the interval must be at least 1 ms");
         }
         PunctuationSchedule schedule = Nodes.schedule(node, start, millis, callback);
         long time = type == PunctuationType.WALL_CLOCK_TIME ? now : streamTime;
@@ -80,7 +100,8 @@ final class PunctuationScheduler {
 
     /** Runs the wall-clock punctuators that are due, and returns whether there were any. */
     boolean punctuateWallClockTime(ProcessorNodePunctuator punctuator) {
-        return minWallClockInterval != Long.MAX_VALUE && Nodes.punctuate(wallClockQueue, now, PunctuationType.WALL_CLOCK_TIME, punctuator);
+        return minWallClockInterval != Long.MAX_VALUE
+                && Nodes.punctuate(wallClockQueue, now, PunctuationType.WALL_CLOCK_TIME, punctuator);
     }
 
     /** Returns the shortest wall-clock punctuation interval in ms, or Long.MAX_VALUE if there is none. */

@@ -29,7 +29,8 @@ final class RepartitionCounts {
      * @return all repartition topics by name, with their partition counts set
      * @throws IllegalArgumentException if a count cannot be determined
      */
-    static Map<String, InternalTopicConfig> compute(List<TopicsInfo> parts, Collection<Set<String>> copartitionGroups, ToIntFunction<String> partitions) {
+    static Map<String, InternalTopicConfig> compute(
+            List<TopicsInfo> parts, Collection<Set<String>> copartitionGroups, ToIntFunction<String> partitions) {
         Map<String, InternalTopicConfig> repartition = new TreeMap<>();
         parts.forEach(part -> repartition.putAll(part.repartitionSourceTopics));
         boolean progress = true;
@@ -49,7 +50,9 @@ final class RepartitionCounts {
         }
         for (InternalTopicConfig topic : repartition.values()) {
             if (topic.numberOfPartitions().isEmpty()) {
-                throw new IllegalArgumentException("repartition topic " + topic.name() + " is fed only by itself, so its partition count is unknown; set the number of partitions explicitly");
+                throw new IllegalArgumentException("repartition topic " + topic.name()
+                        + " is fed only by itself, so its partition count is unknown; set the number of"
+                        + " partitions explicitly");
             }
         }
         Cluster counts = cluster(parts, repartition, partitions);
@@ -58,28 +61,49 @@ final class RepartitionCounts {
     }
 
     /** Returns the highest known partition count among the topic's inputs, or empty if none is known yet. */
-    private static Optional<Integer> count(String topic, List<TopicsInfo> parts, Map<String, InternalTopicConfig> repartition, ToIntFunction<String> partitions) {
+    private static Optional<Integer> count(
+            String topic,
+            List<TopicsInfo> parts,
+            Map<String, InternalTopicConfig> repartition,
+            ToIntFunction<String> partitions) {
         int maxPartitions = 0;
         for (TopicsInfo writer : parts) {
             if (writer.sinkTopics.contains(topic)) {
                 for (String input : writer.sourceTopics) {
-                    maxPartitions = Math.max(maxPartitions, repartition.containsKey(input) ? repartition.get(input).numberOfPartitions().orElse(0) : partitions.applyAsInt(input));
+                    maxPartitions = Math.max(
+                            maxPartitions,
+                            repartition.containsKey(input)
+                                    ? repartition
+                                            .get(input)
+                                            .numberOfPartitions()
+                                            .orElse(0)
+                                    : partitions.applyAsInt(input));
                 }
             }
         }
         return maxPartitions == 0 ? Optional.empty() : Optional.of(maxPartitions);
     }
 
-    private static Cluster cluster(List<TopicsInfo> parts, Map<String, InternalTopicConfig> repartition, ToIntFunction<String> partitions) {
+    private static Cluster cluster(
+            List<TopicsInfo> parts, Map<String, InternalTopicConfig> repartition, ToIntFunction<String> partitions) {
         Map<String, List<PartitionInfo>> progress = new HashMap<>();
         Node[] noNodes = {};
         for (TopicsInfo part : parts) {
             for (String topic : part.sourceTopics) {
                 if (!repartition.containsKey(topic)) {
-                    progress.put(topic, IntStream.range(0, partitions.applyAsInt(topic)).mapToObj(i -> new PartitionInfo(topic, i, null, noNodes, noNodes)).toList());
+                    progress.put(
+                            topic,
+                            IntStream.range(0, partitions.applyAsInt(topic))
+                                    .mapToObj(i -> new PartitionInfo(topic, i, null, noNodes, noNodes))
+                                    .toList());
                 }
             }
         }
-        return new Cluster(null, List.of(), progress.values().stream().flatMap(List::stream).toList(), Set.of(), Set.of());
+        return new Cluster(
+                null,
+                List.of(),
+                progress.values().stream().flatMap(List::stream).toList(),
+                Set.of(),
+                Set.of());
     }
 }

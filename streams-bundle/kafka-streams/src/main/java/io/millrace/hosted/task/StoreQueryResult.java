@@ -25,7 +25,9 @@ import org.apache.kafka.streams.state.WindowStore;
 public final class StoreQueryResult {
 
     /** Uses its own type cache, because the shared one would keep the plugin's classes from being unloaded. */
-    private final ObjectMapper mapper = new ObjectMapper().setTypeFactory(TypeFactory.defaultInstance().withCache(new LRUMap<>(16, 64)));
+    private final ObjectMapper mapper =
+            new ObjectMapper().setTypeFactory(TypeFactory.defaultInstance().withCache(new LRUMap<>(16, 64)));
+
     private final ObjectNode node;
 
     public StoreQueryResult(String store, Object key) {
@@ -43,10 +45,13 @@ public final class StoreQueryResult {
                 VersionedRecord<?> latest = ((VersionedKeyValueStore<Object, Object>) versioned).get(key);
                 result.value(latest == null ? null : latest.value());
             }
-            case WindowStore<?, ?> windows -> result.windows(((WindowStore<Object, Object>) windows).fetch(key, key, 0, Long.MAX_VALUE));
-            case SessionStore<?, ?> sessions -> result.sessions(((SessionStore<Object, Object>) sessions).findSessions(key, 0, Long.MAX_VALUE));
-            case ReadOnlyKeyValueStore<?, ?> keyed -> result.value(((ReadOnlyKeyValueStore<Object, Object>) keyed).get(key));
-            default -> { }
+            case WindowStore<?, ?> windows ->
+                result.windows(((WindowStore<Object, Object>) windows).fetch(key, key, 0, Long.MAX_VALUE));
+            case SessionStore<?, ?> sessions ->
+                result.sessions(((SessionStore<Object, Object>) sessions).findSessions(key, 0, Long.MAX_VALUE));
+            case ReadOnlyKeyValueStore<?, ?> keyed ->
+                result.value(((ReadOnlyKeyValueStore<Object, Object>) keyed).get(key));
+            default -> {}
         }
         return result.toJson();
     }
@@ -72,14 +77,21 @@ public final class StoreQueryResult {
         try (iterator) {
             while (iterator.hasNext()) {
                 KeyValue<? extends Windowed<?>, ?> session = iterator.next();
-                sessions.addObject().put("start", session.key.window().start()).put("end", session.key.window().end()).set("value", json(session.value));
+                sessions.addObject()
+                        .put("start", session.key.window().start())
+                        .put("end", session.key.window().end())
+                        .set("value", json(session.value));
             }
         }
     }
 
     /** Returns the JSON, or empty if the store has no entry for the key. */
     public Optional<String> toJson() {
-        return node.path("value").isNull() || node.path("windows").isEmpty() && node.path("sessions").isEmpty() && !node.has("value") ? Optional.empty()
+        return node.path("value").isNull()
+                        || node.path("windows").isEmpty()
+                                && node.path("sessions").isEmpty()
+                                && !node.has("value")
+                ? Optional.empty()
                 : Optional.of(node.toString());
     }
 

@@ -36,7 +36,14 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
     private final PunctuationScheduler scheduler;
     private boolean commitRequested;
 
-    TaskContext(TaskId id, StreamsConfig config, StreamsMetricsImpl metrics, ThreadCache cache, TaskStores stores, TaskRecordCollector collector, PunctuationScheduler scheduler) {
+    TaskContext(
+            TaskId id,
+            StreamsConfig config,
+            StreamsMetricsImpl metrics,
+            ThreadCache cache,
+            TaskStores stores,
+            TaskRecordCollector collector,
+            PunctuationScheduler scheduler) {
         super(id, config, metrics, cache);
         this.stores = stores;
         this.collector = collector;
@@ -57,14 +64,17 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
     @SuppressWarnings("unchecked")
     public <S extends StateStore> S getStateStore(String name) {
         if (currentNode == null) {
-            throw new StreamsException("a processor accessed store " + name + " outside of its own methods; call getStateStore() in init(), and do not share processor instances");
+            throw new StreamsException("a processor accessed store " + name
+                    + " outside of its own methods; call getStateStore() in init(), and do not share processor"
+                    + " instances");
         }
         StateStore global = stores.globalStore(name);
         if (global != null) {
             return (S) Nodes.readable(global);
         }
         if (!currentNode.stateStores.contains(name)) {
-            throw new StreamsException("processor " + currentNode.name() + " accessed store " + name + ", which is not connected to it; name the store when the "
+            throw new StreamsException("processor " + currentNode.name() + " accessed store " + name
+                    + ", which is not connected to it; name the store when the "
                     + "processor is added, or return it from stores() of its supplier");
         }
         return (S) Nodes.writable(stores.store(name));
@@ -78,7 +88,10 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
     @Override
     public <K, V> void forward(K key, V value, To to) {
         ToInternal target = new ToInternal(to);
-        forward(new Record<>(key, value, target.hasTimestamp() ? target.timestamp() : recordContext.timestamp(), headers()), target.child());
+        forward(
+                new Record<>(
+                        key, value, target.hasTimestamp() ? target.timestamp() : recordContext.timestamp(), headers()),
+                target.child());
     }
 
     @Override
@@ -100,13 +113,22 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
     public <K, V> void forward(Record<K, V> record, String child) {
         ProcessorNode<?, ?, ?, ?> parent = currentNode;
         if (parent == null) {
-            throw new StreamsException("a processor forwarded a record outside of its own methods; its supplier must return a new instance on each call");
+            throw new StreamsException(
+                    "a processor forwarded a record outside of its own methods; its supplier must return a new"
+                            + " instance on each call");
         }
         ProcessorRecordContext previous = recordContext;
         try {
-            if (previous != null && (record.timestamp() != previous.timestamp() || record.headers() != previous.headers())) {
-                recordContext = new ProcessorRecordContext(record.timestamp(), previous.offset(), previous.partition(), previous.topic(), record.headers(),
-                        previous.sourceRawKey(), previous.sourceRawValue());
+            if (previous != null
+                    && (record.timestamp() != previous.timestamp() || record.headers() != previous.headers())) {
+                recordContext = new ProcessorRecordContext(
+                        record.timestamp(),
+                        previous.offset(),
+                        previous.partition(),
+                        previous.topic(),
+                        record.headers(),
+                        previous.sourceRawKey(),
+                        previous.sourceRawValue());
             }
             if (child == null) {
                 List<? extends ProcessorNode<?, ?, ?, ?>> children = parent.children();
@@ -116,7 +138,8 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
             } else {
                 ProcessorNode<?, ?, ?, ?> childNode = Nodes.child(parent, child);
                 if (childNode == null) {
-                    throw new StreamsException("processor " + parent.name() + " forwarded a record to " + child + ", which is not one of its child nodes");
+                    throw new StreamsException("processor " + parent.name() + " forwarded a record to " + child
+                            + ", which is not one of its child nodes");
                 }
                 process(childNode, record);
             }

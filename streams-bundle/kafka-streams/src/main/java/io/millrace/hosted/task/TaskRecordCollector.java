@@ -15,8 +15,8 @@ import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.streams.errors.ErrorHandlerContext;
 import org.apache.kafka.streams.errors.ProcessingExceptionHandler;
-import org.apache.kafka.streams.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import org.apache.kafka.streams.errors.ProductionExceptionHandler;
+import org.apache.kafka.streams.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import org.apache.kafka.streams.errors.StreamsException;
 import org.apache.kafka.streams.errors.internals.DefaultErrorHandlerContext;
 import org.apache.kafka.streams.processor.StreamPartitioner;
@@ -36,7 +36,13 @@ final class TaskRecordCollector implements RecordCollector {
     private final PunctuationScheduler scheduler;
 
     /** @param partitions returns a topic's partition count, or 0 if the topic does not exist */
-    TaskRecordCollector(TaskId task, Output output, ToIntFunction<String> partitions, ProductionExceptionHandler handler, Sensor droppedRecordsSensor, PunctuationScheduler scheduler) {
+    TaskRecordCollector(
+            TaskId task,
+            Output output,
+            ToIntFunction<String> partitions,
+            ProductionExceptionHandler handler,
+            Sensor droppedRecordsSensor,
+            PunctuationScheduler scheduler) {
         this.task = task;
         this.output = output;
         this.partitions = partitions;
@@ -46,15 +52,25 @@ final class TaskRecordCollector implements RecordCollector {
     }
 
     @Override
-    public <K, V> void send(String topic, K key, V value, Headers headers, Long timestamp, Serializer<K> keySerializer, Serializer<V> valueSerializer, String node,
-            InternalProcessorContext<Void, Void> context, StreamPartitioner<? super K, ? super V> partitioner) {
+    public <K, V> void send(
+            String topic,
+            K key,
+            V value,
+            Headers headers,
+            Long timestamp,
+            Serializer<K> keySerializer,
+            Serializer<V> valueSerializer,
+            String node,
+            InternalProcessorContext<Void, Void> context,
+            StreamPartitioner<? super K, ? super V> partitioner) {
         if (partitioner == null) {
             send(topic, key, value, headers, (Integer) null, timestamp, keySerializer, valueSerializer, node, context);
             return;
         }
         int count = partitions.applyAsInt(topic);
         if (count == 0) {
-            throw new StreamsException("processor " + node + " writes to the topic " + topic + " with a custom partitioner, but the topic does not exist; create it");
+            throw new StreamsException("processor " + node + " writes to the topic " + topic
+                    + " with a custom partitioner, but the topic does not exist; create it");
         }
         Optional<Set<Integer>> chosen = partitioner.partitions(topic, key, value, count);
         if (chosen.isEmpty()) {
@@ -69,8 +85,17 @@ final class TaskRecordCollector implements RecordCollector {
     }
 
     @Override
-    public <K, V> void send(String topic, K key, V value, Headers headers, Integer partition, Long timestamp, Serializer<K> keySerializer, Serializer<V> valueSerializer,
-            String node, InternalProcessorContext<Void, Void> context) {
+    public <K, V> void send(
+            String topic,
+            K key,
+            V value,
+            Headers headers,
+            Integer partition,
+            Long timestamp,
+            Serializer<K> keySerializer,
+            Serializer<V> valueSerializer,
+            String node,
+            InternalProcessorContext<Void, Void> context) {
         SerializationExceptionOrigin origin = SerializationExceptionOrigin.KEY;
         byte[] keyBytes;
         byte[] valueBytes;
@@ -82,33 +107,58 @@ final class TaskRecordCollector implements RecordCollector {
             boolean isKey = origin == SerializationExceptionOrigin.KEY;
             throw serdeMismatch(node, topic, origin, isKey ? key : value, isKey ? keySerializer : valueSerializer, e);
         } catch (Exception e) {
-            handleSerializationError(new ProducerRecord<>(topic, partition, timestamp, key, value, headers), e, origin, node, context);
+            handleSerializationError(
+                    new ProducerRecord<>(topic, partition, timestamp, key, value, headers), e, origin, node, context);
             return;
         }
-        output.send(topic, partition == null ? Output.BY_KEY : partition, keyBytes, valueBytes, timestamp == null ? scheduler.now() : timestamp,
+        output.send(
+                topic,
+                partition == null ? Output.BY_KEY : partition,
+                keyBytes,
+                valueBytes,
+                timestamp == null ? scheduler.now() : timestamp,
                 headers == null ? List.of() : headers);
     }
 
-    private static StreamsException serdeMismatch(String node, String topic, SerializationExceptionOrigin origin, Object rejected, Serializer<?> serializer,
+    private static StreamsException serdeMismatch(
+            String node,
+            String topic,
+            SerializationExceptionOrigin origin,
+            Object rejected,
+            Serializer<?> serializer,
             ClassCastException e) {
-        return new StreamsException("processor " + node + " writes a " + origin.name().toLowerCase(Locale.ROOT) + " of type "
-                + (rejected == null ? null : rejected.getClass().getName()) + " to the topic " + topic + ", which " + serializer.getClass().getName()
-                + " cannot serialize; set a matching serde in Produced or in the job's config", e);
+        return new StreamsException(
+                "processor " + node + " writes a " + origin.name().toLowerCase(Locale.ROOT) + " of type "
+                        + (rejected == null ? null : rejected.getClass().getName()) + " to the topic " + topic
+                        + ", which " + serializer.getClass().getName()
+                        + " cannot serialize; set a matching serde in Produced or in the job's config",
+                e);
     }
 
-    private void handleSerializationError(ProducerRecord<?, ?> record, Exception failure, SerializationExceptionOrigin origin, String node,
+    private void handleSerializationError(
+            ProducerRecord<?, ?> record,
+            Exception failure,
+            SerializationExceptionOrigin origin,
+            String node,
             InternalProcessorContext<?, ?> context) {
-        ProductionExceptionHandler.Response response = handler.handleSerializationError(errorContext(node, context), record, failure, origin);
+        ProductionExceptionHandler.Response response =
+                handler.handleSerializationError(errorContext(node, context), record, failure, origin);
         sendToDeadLetterQueue(response.deadLetterQueueRecords());
         if (response.result() != ProductionExceptionHandler.Result.RESUME) {
-            throw new StreamsException("processor " + node + " cannot write a record to the topic " + record.topic(), failure);
+            throw new StreamsException(
+                    "processor " + node + " cannot write a record to the topic " + record.topic(), failure);
         }
         droppedRecordsSensor.record();
     }
 
     /** Passes a punctuator's failure to the exception handler, and returns whether processing should resume. */
-    boolean shouldResume(ProcessingExceptionHandler processingHandler, Exception failure, String node, InternalProcessorContext<?, ?> context) {
-        ProcessingExceptionHandler.Response response = processingHandler.handleError(errorContext(node, context), null, failure);
+    boolean shouldResume(
+            ProcessingExceptionHandler processingHandler,
+            Exception failure,
+            String node,
+            InternalProcessorContext<?, ?> context) {
+        ProcessingExceptionHandler.Response response =
+                processingHandler.handleError(errorContext(node, context), null, failure);
         sendToDeadLetterQueue(response.deadLetterQueueRecords());
         boolean resume = response.result() == ProcessingExceptionHandler.Result.RESUME;
         if (resume) {
@@ -119,9 +169,20 @@ final class TaskRecordCollector implements RecordCollector {
 
     private ErrorHandlerContext errorContext(String node, InternalProcessorContext<?, ?> context) {
         ProcessorRecordContext record = context == null ? null : context.recordContext();
-        return record == null ? new DefaultErrorHandlerContext(context, null, -1, -1, new RecordHeaders(), node, task, -1L, null, null)
-                : new DefaultErrorHandlerContext(context, record.topic(), record.partition(), record.offset(), record.headers(), node, task, record.timestamp(),
-                        record.sourceRawKey(), record.sourceRawValue());
+        return record == null
+                ? new DefaultErrorHandlerContext(
+                        context, null, -1, -1, new RecordHeaders(), node, task, -1L, null, null)
+                : new DefaultErrorHandlerContext(
+                        context,
+                        record.topic(),
+                        record.partition(),
+                        record.offset(),
+                        record.headers(),
+                        node,
+                        task,
+                        record.timestamp(),
+                        record.sourceRawKey(),
+                        record.sourceRawValue());
     }
 
     private void sendToDeadLetterQueue(List<ProducerRecord<byte[], byte[]>> records) {
@@ -131,10 +192,23 @@ final class TaskRecordCollector implements RecordCollector {
     }
 
     @Override
-    public <K, V> void send(K key, V value, String node, InternalProcessorContext<?, ?> context, ProducerRecord<byte[], byte[]> record) {
-        long defaultTime = context == null || context.recordContext() == null ? scheduler.now() : context.recordContext().timestamp();
+    public <K, V> void send(
+            K key,
+            V value,
+            String node,
+            InternalProcessorContext<?, ?> context,
+            ProducerRecord<byte[], byte[]> record) {
+        long defaultTime = context == null || context.recordContext() == null
+                ? scheduler.now()
+                : context.recordContext().timestamp();
         long time = record.timestamp() != null ? record.timestamp() : defaultTime;
-        output.send(record.topic(), record.partition() == null ? Output.BY_KEY : record.partition(), record.key(), record.value(), time, record.headers());
+        output.send(
+                record.topic(),
+                record.partition() == null ? Output.BY_KEY : record.partition(),
+                record.key(),
+                record.value(),
+                time,
+                record.headers());
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.millrace.hosted.task;
 
 import io.millrace.hosted.store.HeapStore;
-import io.millrace.hosted.store.StoreLayers.HeapLayer;
 import io.millrace.hosted.store.StoreLayers;
+import io.millrace.hosted.store.StoreLayers.HeapLayer;
 import io.millrace.streams.flow.Output;
 import java.io.File;
 import java.util.ArrayList;
@@ -39,7 +39,10 @@ final class TaskStores implements StateManager {
     /** The number of changelog records in one restore batch. */
     private static final int RESTORE_BATCH_SIZE = 1_000;
 
-    private record Restorer(RecordBatchingStateRestoreCallback callback, RecordConverter converter, List<ConsumerRecord<byte[], byte[]>> batch) {
+    private record Restorer(
+            RecordBatchingStateRestoreCallback callback,
+            RecordConverter converter,
+            List<ConsumerRecord<byte[], byte[]>> batch) {
 
         void flush() {
             if (!batch.isEmpty()) {
@@ -104,8 +107,18 @@ final class TaskStores implements StateManager {
         Restorer restorer = restorers.get(changelog);
         byte[] key = Utils.toNullableArray(record.key());
         byte[] value = Utils.toNullableArray(record.value());
-        restorer.batch.add(restorer.converter.convert(new ConsumerRecord<>(changelog, partition, record.offset(), record.timestamp(), TimestampType.CREATE_TIME,
-                record.keySize(), record.valueSize(), key, value, new RecordHeaders(record.headers()), Optional.empty())));
+        restorer.batch.add(restorer.converter.convert(new ConsumerRecord<>(
+                changelog,
+                partition,
+                record.offset(),
+                record.timestamp(),
+                TimestampType.CREATE_TIME,
+                record.keySize(),
+                record.valueSize(),
+                key,
+                value,
+                new RecordHeaders(record.headers()),
+                Optional.empty())));
         if (restorer.batch.size() >= RESTORE_BATCH_SIZE) {
             restorer.flush();
             updateHeapUsage();
@@ -165,7 +178,10 @@ final class TaskStores implements StateManager {
         }
         String changelog = changelogFor(store.name());
         if (changelog != null) {
-            restorers.put(changelog, new Restorer(StateRestoreCallbackAdapter.adapt(callback), Nodes.converter(store), new ArrayList<>()));
+            restorers.put(
+                    changelog,
+                    new Restorer(
+                            StateRestoreCallbackAdapter.adapt(callback), Nodes.converter(store), new ArrayList<>()));
         }
     }
 

@@ -31,8 +31,8 @@ final class TopicInput extends InputPartition {
     private static final Logger LOG = LoggerFactory.getLogger(TopicInput.class);
 
     /** The extractors that return the record's own timestamp if it is valid. */
-    private static final Set<Class<? extends TimestampExtractor>> RECORD_TIME_EXTRACTORS = Set.of(FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class,
-            UsePartitionTimeOnInvalidTimestamp.class);
+    private static final Set<Class<? extends TimestampExtractor>> RECORD_TIME_EXTRACTORS = Set.of(
+            FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class, UsePartitionTimeOnInvalidTimestamp.class);
 
     private final TopologyTask task;
     private final SourceNode<?, ?> source;
@@ -49,7 +49,13 @@ final class TopicInput extends InputPartition {
     private byte[] rawValue;
     private RecordHeaders headers;
 
-    TopicInput(String topic, int partition, TopologyTask task, SourceNode<?, ?> source, TaskConfig config, Sensor droppedRecordsSensor) {
+    TopicInput(
+            String topic,
+            int partition,
+            TopologyTask task,
+            SourceNode<?, ?> source,
+            TaskConfig config,
+            Sensor droppedRecordsSensor) {
         super(topic, partition);
         this.task = task;
         this.source = source;
@@ -79,7 +85,13 @@ final class TopicInput extends InputPartition {
             value = Nodes.deserializeValue(source, topic(), headers, rawValue);
         } catch (Exception e) {
             // Throws unless the exception handler skips the record.
-            RecordDeserializer.handleDeserializationFailure(config.deserializationExceptionHandler, task.context(), e, toConsumerRecord(record, rawKey, rawValue), LOG, droppedRecordsSensor,
+            RecordDeserializer.handleDeserializationFailure(
+                    config.deserializationExceptionHandler,
+                    task.context(),
+                    e,
+                    toConsumerRecord(record, rawKey, rawValue),
+                    LOG,
+                    droppedRecordsSensor,
                     source.name());
             return -1;
         }
@@ -95,14 +107,28 @@ final class TopicInput extends InputPartition {
     }
 
     private <T> ConsumerRecord<T, T> toConsumerRecord(Record record, T withKey, T withValue) {
-        return new ConsumerRecord<>(topic(), partition(), record.offset(), record.timestamp(), TimestampType.CREATE_TIME, record.keySize(), record.valueSize(), withKey,
-                withValue, headers, Optional.empty());
+        return new ConsumerRecord<>(
+                topic(),
+                partition(),
+                record.offset(),
+                record.timestamp(),
+                TimestampType.CREATE_TIME,
+                record.keySize(),
+                record.valueSize(),
+                withKey,
+                withValue,
+                headers,
+                Optional.empty());
     }
 
     @Override
     protected void process(long offset, long timestamp) {
         partitionTime = Math.max(partitionTime, timestamp);
-        task.process(source, key, value, new ProcessorRecordContext(timestamp, offset, partition(), topic(), headers, rawKey, rawValue));
+        task.process(
+                source,
+                key,
+                value,
+                new ProcessorRecordContext(timestamp, offset, partition(), topic(), headers, rawKey, rawValue));
     }
 
     @Override
@@ -110,12 +136,19 @@ final class TopicInput extends InputPartition {
         String where = "record " + topic() + "-" + partition() + "@" + offset;
         if (deserializationFailed) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return new RecordException(where + " cannot be deserialized: " + Failure.line(cause) + "; all earlier records are processed. To skip it, set "
-                    + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG + " in the job's config, or delete the job, reset its consumer group's offset to "
-                    + (offset + 1) + " and create the job again", e);
+            return new RecordException(
+                    where + " cannot be deserialized: " + Failure.line(cause)
+                            + "; all earlier records are processed. To skip it, set "
+                            + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG
+                            + " in the job's config, or delete the job, reset its consumer group's offset to "
+                            + (offset + 1) + " and create the job again",
+                    e);
         }
         return e instanceof FailedProcessingException failed && failed.getCause() != null
-                ? new RecordException(where + ", processor " + failed.failedProcessorNodeName() + ": " + Failure.line(failed.getCause()), failed.getCause())
+                ? new RecordException(
+                        where + ", processor " + failed.failedProcessorNodeName() + ": "
+                                + Failure.line(failed.getCause()),
+                        failed.getCause())
                 : new RecordException(where + ": " + Failure.line(e), e);
     }
 }

@@ -24,8 +24,8 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.internals.AutoOffsetResetStrategy;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.internals.InternalTopicConfig;
-import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder.TopicsInfo;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
+import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder.TopicsInfo;
 import org.apache.kafka.streams.processor.internals.Nodes;
 
 /** Adapts a Kafka Streams topology to Millrace's engine. */
@@ -44,7 +44,9 @@ public final class TopologyFlow implements Flow {
         /** Returns the scope that must be open while the program's code runs. */
         PluginScope scope();
 
-        /** Returns a new builder, ready to build. Each attempt needs its own, because it creates processors and stores. */
+        /**
+         * Returns a new builder, ready to build. Each attempt needs its own, because it creates processors and stores.
+         */
         InternalTopologyBuilder builder();
 
         /** @param topology the topology, subscribed to the existing topics */
@@ -59,6 +61,7 @@ public final class TopologyFlow implements Flow {
     private final Optional<Predicate<String>> pattern;
     /** The topics that match the pattern. */
     private final Set<String> matching;
+
     private final List<Integer> nodeGroupIds = new ArrayList<>();
     private final List<Part> parts = new ArrayList<>();
 
@@ -67,11 +70,29 @@ public final class TopologyFlow implements Flow {
      * @param internalTopics a description of each internal topic, by name
      * @param budget         the heap budget for the state of all jobs
      */
-    public TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> internalTopics, HeapBudget budget, Source source) {
-        this(config, builder, Map.copyOf(internalTopics), new HeapAccount(budget), source, PatternSources.pattern(builder, config.getString(StreamsConfig.APPLICATION_ID_CONFIG)), Set.of());
+    public TopologyFlow(
+            StreamsConfig config,
+            InternalTopologyBuilder builder,
+            Map<String, String> internalTopics,
+            HeapBudget budget,
+            Source source) {
+        this(
+                config,
+                builder,
+                Map.copyOf(internalTopics),
+                new HeapAccount(budget),
+                source,
+                PatternSources.pattern(builder, config.getString(StreamsConfig.APPLICATION_ID_CONFIG)),
+                Set.of());
     }
 
-    private TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> internalTopics, HeapAccount heap, Source source, Optional<Predicate<String>> pattern,
+    private TopologyFlow(
+            StreamsConfig config,
+            InternalTopologyBuilder builder,
+            Map<String, String> internalTopics,
+            HeapAccount heap,
+            Source source,
+            Optional<Predicate<String>> pattern,
             Set<String> matching) {
         this.config = config;
         this.builder = builder;
@@ -81,7 +102,9 @@ public final class TopologyFlow implements Flow {
         this.pattern = pattern;
         this.matching = matching;
         Set<String> repartition = new HashSet<>();
-        builder.subtopologyToTopicsInfo().values().forEach(topics -> repartition.addAll(topics.repartitionSourceTopics.keySet()));
+        builder.subtopologyToTopicsInfo()
+                .values()
+                .forEach(topics -> repartition.addAll(topics.repartitionSourceTopics.keySet()));
         builder.subtopologyToTopicsInfo().forEach((part, topics) -> {
             Set<String> written = new HashSet<>(topics.sinkTopics);
             written.retainAll(repartition);
@@ -129,22 +152,33 @@ public final class TopologyFlow implements Flow {
     public Layout layout(ToIntFunction<String> partitions) {
         List<TopicsInfo> topics = List.copyOf(builder.subtopologyToTopicsInfo().values());
         // The placeholder of an unmatched pattern takes no part in co-partitioning.
-        List<Set<String>> copartitionGroups = builder.copartitionGroups().stream().map(group -> group.stream()
-                .filter(topic -> internalTopics.containsKey(topic) || partitions.applyAsInt(topic) > 0).collect(Collectors.toSet())).toList();
+        List<Set<String>> copartitionGroups = builder.copartitionGroups().stream()
+                .map(group -> group.stream()
+                        .filter(topic -> internalTopics.containsKey(topic) || partitions.applyAsInt(topic) > 0)
+                        .collect(Collectors.toSet()))
+                .toList();
         Map<String, InternalTopicConfig> repartition = RepartitionCounts.compute(topics, copartitionGroups, partitions);
         Map<String, String> defaults = new HashMap<>();
-        config.originalsWithPrefix(StreamsConfig.TOPIC_PREFIX).forEach((key, value) -> defaults.put(key, String.valueOf(value)));
-        long additionalRetentionMs = config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG);
+        config.originalsWithPrefix(StreamsConfig.TOPIC_PREFIX)
+                .forEach((key, value) -> defaults.put(key, String.valueOf(value)));
+        long additionalRetentionMs =
+                config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG);
         List<InternalTopic> internal = new ArrayList<>();
-        repartition.forEach((name, topic) -> internal.add(new InternalTopic(name, topic.numberOfPartitions().orElseThrow(), topic.properties(defaults, additionalRetentionMs))));
+        repartition.forEach((name, topic) -> internal.add(new InternalTopic(
+                name, topic.numberOfPartitions().orElseThrow(), topic.properties(defaults, additionalRetentionMs))));
         List<Integer> tasks = new ArrayList<>();
         for (TopicsInfo part : topics) {
             int count = part.sourceTopics.stream()
-                    .mapToInt(topic -> repartition.containsKey(topic) ? repartition.get(topic).numberOfPartitions().orElseThrow() : partitions.applyAsInt(topic))
-                    .max().orElse(0);
+                    .mapToInt(topic -> repartition.containsKey(topic)
+                            ? repartition.get(topic).numberOfPartitions().orElseThrow()
+                            : partitions.applyAsInt(topic))
+                    .max()
+                    .orElse(0);
             tasks.add(count);
             if (count > 0) {
-                part.nonSourceChangelogTopics().forEach(topic -> internal.add(new InternalTopic(topic.name(), count, topic.properties(defaults, additionalRetentionMs))));
+                part.nonSourceChangelogTopics()
+                        .forEach(topic -> internal.add(new InternalTopic(
+                                topic.name(), count, topic.properties(defaults, additionalRetentionMs))));
             }
         }
         return new Layout(tasks, internal);
@@ -156,7 +190,8 @@ public final class TopologyFlow implements Flow {
             return false;
         }
         AutoOffsetResetStrategy strategy = builder.offsetResetStrategy(topic);
-        return strategy == null ? "latest".equals(config.getMainConsumerConfigs("", "", 0).get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG))
+        return strategy == null
+                ? "latest".equals(config.getMainConsumerConfigs("", "", 0).get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG))
                 : strategy == AutoOffsetResetStrategy.LATEST;
     }
 
@@ -173,9 +208,11 @@ public final class TopologyFlow implements Flow {
     @Override
     public Tasks begin(ToIntFunction<String> partitions) {
         heap.considerPreviousSize(source.clear());
-        int count = layout(partitions).tasks().stream().mapToInt(Integer::intValue).sum();
+        int count =
+                layout(partitions).tasks().stream().mapToInt(Integer::intValue).sum();
         try (var _ = source.scope()) {
-            return new TopologyTasks(config, PatternSources.match(source.builder(), matching), source, nodeGroupIds, count, heap);
+            return new TopologyTasks(
+                    config, PatternSources.match(source.builder(), matching), source, nodeGroupIds, count, heap);
         }
     }
 }

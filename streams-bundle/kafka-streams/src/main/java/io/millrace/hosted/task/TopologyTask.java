@@ -43,7 +43,8 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
      *
      * @param cacheBytes the record cache size per task, for Kafka Streams' own stores
      */
-    record SharedResources(StreamsConfig config, StreamsMetricsImpl metrics, File state, HeapAccount heap, long cacheBytes) {}
+    record SharedResources(
+            StreamsConfig config, StreamsMetricsImpl metrics, File state, HeapAccount heap, long cacheBytes) {}
 
     private final int partition;
     private final boolean cachingEnabled;
@@ -60,17 +61,36 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     /** Read by the workers of other tasks. */
     private volatile boolean readFromStart;
 
-    TopologyTask(TaskId id, ProcessorTopology topology, SharedResources shared, TaskConfig config, ToIntFunction<String> partitions, Output output) {
+    TopologyTask(
+            TaskId id,
+            ProcessorTopology topology,
+            SharedResources shared,
+            TaskConfig config,
+            ToIntFunction<String> partitions,
+            Output output) {
         this.partition = id.partition();
         this.cachingEnabled = shared.cacheBytes() > 0;
         this.topology = topology;
         this.config = config;
-        Sensor sensor = TaskMetrics.droppedRecordsSensor(Thread.currentThread().getName(), id.toString(), shared.metrics());
-        this.dropped = shared.metrics().metrics().entrySet().stream().filter(metric -> metric.getKey().name().equals("dropped-records-total")
-                && id.toString().equals(metric.getKey().tags().get("task-id"))).findFirst().orElseThrow().getValue();
-        this.stores = new TaskStores(partition, new File(shared.state(), id.toString()), shared.heap(), topology, output);
-        this.collector = new TaskRecordCollector(id, output, partitions, shared.config().productionExceptionHandler(), sensor, scheduler);
-        this.context = new TaskContext(id, shared.config(), shared.metrics(), new ThreadCache(new LogContext(), shared.cacheBytes(), shared.metrics()), stores, collector,
+        Sensor sensor =
+                TaskMetrics.droppedRecordsSensor(Thread.currentThread().getName(), id.toString(), shared.metrics());
+        this.dropped = shared.metrics().metrics().entrySet().stream()
+                .filter(metric -> metric.getKey().name().equals("dropped-records-total")
+                        && id.toString().equals(metric.getKey().tags().get("task-id")))
+                .findFirst()
+                .orElseThrow()
+                .getValue();
+        this.stores =
+                new TaskStores(partition, new File(shared.state(), id.toString()), shared.heap(), topology, output);
+        this.collector = new TaskRecordCollector(
+                id, output, partitions, shared.config().productionExceptionHandler(), sensor, scheduler);
+        this.context = new TaskContext(
+                id,
+                shared.config(),
+                shared.metrics(),
+                new ThreadCache(new LogContext(), shared.cacheBytes(), shared.metrics()),
+                stores,
+                collector,
                 scheduler);
         for (String topic : topology.sourceTopics()) {
             if (partition < partitions.applyAsInt(topic)) {
@@ -204,7 +224,8 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         scheduler.observe(record.timestamp());
         enter(source, record);
         try {
-            context.forward(new org.apache.kafka.streams.processor.api.Record<>(key, value, record.timestamp(), record.headers()));
+            context.forward(new org.apache.kafka.streams.processor.api.Record<>(
+                    key, value, record.timestamp(), record.headers()));
         } finally {
             leave();
         }
@@ -238,7 +259,9 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public long nextTick() {
-        return scheduler.minWallClockInterval() == Long.MAX_VALUE ? Long.MAX_VALUE : scheduler.now() + scheduler.minWallClockInterval();
+        return scheduler.minWallClockInterval() == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : scheduler.now() + scheduler.minWallClockInterval();
     }
 
     @Override
@@ -283,7 +306,9 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     public long stateEntries() {
         long entries = stores.entries();
         for (StateStore store : topology.stateStores()) {
-            entries += store instanceof KeyValueStore<?, ?> keyed && stores.store(store.name()) == store ? keyed.approximateNumEntries() : 0;
+            entries += store instanceof KeyValueStore<?, ?> keyed && stores.store(store.name()) == store
+                    ? keyed.approximateNumEntries()
+                    : 0;
         }
         return entries;
     }

@@ -32,14 +32,24 @@ final class TopologyTasks implements Tasks {
      * @param builder      a builder that is ready to build
      * @param nodeGroupIds the Kafka Streams id of each sub-topology
      */
-    TopologyTasks(StreamsConfig config, InternalTopologyBuilder builder, TopologyFlow.Source source, List<Integer> nodeGroupIds, int tasks, HeapAccount heap) {
+    TopologyTasks(
+            StreamsConfig config,
+            InternalTopologyBuilder builder,
+            TopologyFlow.Source source,
+            List<Integer> nodeGroupIds,
+            int tasks,
+            HeapAccount heap) {
         this.nodeGroupIds = nodeGroupIds;
         this.source = source;
         this.builder = builder;
         String job = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.metrics = new Metrics(new MetricConfig().recordLevel(Sensor.RecordingLevel.INFO));
         StreamsMetricsImpl streamsMetrics = new StreamsMetricsImpl(metrics, job, Time.SYSTEM);
-        this.shared = new TopologyTask.SharedResources(config, streamsMetrics, new File(config.getString(StreamsConfig.STATE_DIR_CONFIG), job), heap,
+        this.shared = new TopologyTask.SharedResources(
+                config,
+                streamsMetrics,
+                new File(config.getString(StreamsConfig.STATE_DIR_CONFIG), job),
+                heap,
                 StreamsConfigUtils.totalCacheSize(config) / Math.max(1, tasks));
         builder.buildTopology();
         ProcessorTopology global = builder.buildGlobalStateTopology();
@@ -50,7 +60,13 @@ final class TopologyTasks implements Tasks {
     public Task make(int part, int partition, ToIntFunction<String> partitions, Output output) {
         int group = nodeGroupIds.get(part);
         try (var _ = source.scope()) {
-            return new TopologyTask(new TaskId(group, partition), builder.buildSubtopology(group), shared, builder.topologyConfigs().getTaskConfig(), partitions, output);
+            return new TopologyTask(
+                    new TaskId(group, partition),
+                    builder.buildSubtopology(group),
+                    shared,
+                    builder.topologyConfigs().getTaskConfig(),
+                    partitions,
+                    output);
         }
     }
 

@@ -11,9 +11,11 @@ final class ClientHistory {
     private long[] acknowledged = new long[64];
     /** The offsets of the acknowledged records, in the order of acknowledgement. */
     private long[] acknowledgedOffsets = new long[64];
+
     private int count;
     /** The records that consumers could read. */
     private long[] visible = new long[64];
+
     private int visibleEnd;
     private long latest;
     private long committed;
@@ -26,7 +28,8 @@ final class ClientHistory {
     void acknowledged(long offset, long record) {
         acknowledged = ensureCapacity(acknowledged, offset);
         if (acknowledged[(int) offset] != NO_RECORD && acknowledged[(int) offset] != record) {
-            throw new Violation("partition " + partition + ": both " + acknowledged[(int) offset] + " and " + record + " are acknowledged at offset " + offset);
+            throw new Violation("partition " + partition + ": both " + acknowledged[(int) offset] + " and " + record
+                    + " are acknowledged at offset " + offset);
         }
         acknowledged[(int) offset] = record;
         acknowledgedOffsets = ensureCapacity(acknowledgedOffsets, count);
@@ -69,8 +72,8 @@ final class ClientHistory {
                 return;
             }
             if (!hasLostUnsynced || offset < committed) {
-                throw new Violation(where + ", partition " + partition + ": offset " + offset + " has " + record + ", but consumers have read "
-                        + visible[(int) offset]);
+                throw new Violation(where + ", partition " + partition + ": offset " + offset + " has " + record
+                        + ", but consumers have read " + visible[(int) offset]);
             }
             visibleEnd = (int) offset;
         }
@@ -85,7 +88,8 @@ final class ClientHistory {
 
     void latest(long offset, long atLeast, String where) {
         if (offset < (hasLostUnsynced ? Math.min(atLeast, committed) : atLeast)) {
-            throw new Violation(where + ", partition " + partition + ": returns latest offset " + offset + ", but an earlier consumer got " + atLeast);
+            throw new Violation(where + ", partition " + partition + ": returns latest offset " + offset
+                    + ", but an earlier consumer got " + atLeast);
         }
         latest = Math.max(latest, offset);
     }

@@ -37,9 +37,12 @@ final class Clients {
         int partition = cluster.random.nextInt(cluster.partitions());
         long atLeast = cluster.history(partition).latest();
         toLeader(partition, leader -> {
-            OptionalLong latest = cluster.defect == Defect.LATEST_OFFSET_TOO_EARLY ? OptionalLong.of(leader.state().highWatermark())
+            OptionalLong latest = cluster.defect == Defect.LATEST_OFFSET_TOO_EARLY
+                    ? OptionalLong.of(leader.state().highWatermark())
                     : leader.state().latestOffset();
-            if (leader.serves() && latest.isPresent() && !cluster.quorum.wasHandedOver(partition, leader.state().leaderEpoch())) {
+            if (leader.serves()
+                    && latest.isPresent()
+                    && !cluster.quorum.wasHandedOver(partition, leader.state().leaderEpoch())) {
                 cluster.history(partition).latest(latest.getAsLong(), atLeast, "the leader");
             }
         });
@@ -50,15 +53,19 @@ final class Clients {
 
     private void toLeader(int partition, Consumer<SimulatedLeader> action) {
         Machine machine = cluster.machines.get(cluster.random.nextInt(cluster.machines.size()));
-        if (cluster.random.nextInt(3) > 0 && cluster.state(partition) != null && cluster.state(partition).hasLeader()) {
+        if (cluster.random.nextInt(3) > 0
+                && cluster.state(partition) != null
+                && cluster.state(partition).hasLeader()) {
             machine = cluster.machines.get(cluster.state(partition).leader());
         }
         Machine target = machine;
-        cluster.scheduler.schedule(cluster.random.nextInt(3), () -> target.run(process -> {
-            SimulatedLeader leader = process.replicas[partition].asLeader();
-            if (leader != null) {
-                action.accept(leader);
-            }
-        }));
+        cluster.scheduler.schedule(
+                cluster.random.nextInt(3),
+                () -> target.run(process -> {
+                    SimulatedLeader leader = process.replicas[partition].asLeader();
+                    if (leader != null) {
+                        action.accept(leader);
+                    }
+                }));
     }
 }

@@ -62,5 +62,6 @@ enum Defect {
     UNREGISTER_DROPS_REPLICA;
 
     /** Defects that do harm only when several faults occur in a particular order. */
-    static final Set<Defect> RARE = EnumSet.of(ANY_PARTITION_EPOCH, ANY_NODE_EPOCH, FORMER_CONTROLLER_GRANTS, LEASE_BEFORE_METADATA);
+    static final Set<Defect> RARE =
+            EnumSet.of(ANY_PARTITION_EPOCH, ANY_NODE_EPOCH, FORMER_CONTROLLER_GRANTS, LEASE_BEFORE_METADATA);
 }

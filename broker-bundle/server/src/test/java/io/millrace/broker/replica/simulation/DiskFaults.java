@@ -112,13 +112,22 @@ final class DiskFaults {
             return;
         }
         if (leader >= 0) {
-            cluster.machines.get(leader).run(process -> process.sendToController(active -> active.submit(controller -> {
-                try {
-                    return new Decision(Errors.NONE, DefectInjection.unregistered(NodeRemoval.of(controller.image(), machine.id), machine.id, cluster.defect));
-                } catch (ApiException _) {
-                    return new Decision(Errors.NONE, List.of());
-                }
-            }, _ -> {})));
+            cluster.machines
+                    .get(leader)
+                    .run(process -> process.sendToController(active -> active.submit(
+                            controller -> {
+                                try {
+                                    return new Decision(
+                                            Errors.NONE,
+                                            DefectInjection.unregistered(
+                                                    NodeRemoval.of(controller.image(), machine.id),
+                                                    machine.id,
+                                                    cluster.defect));
+                                } catch (ApiException _) {
+                                    return new Decision(Errors.NONE, List.of());
+                                }
+                            },
+                            _ -> {})));
         }
         cluster.scheduler.schedule(100, () -> unregister(machine, disk, attempts - 1));
     }

@@ -10,7 +10,17 @@ import java.util.Set;
 final class Faults {
 
     private enum Kind {
-        KILL, POWER, POWER_EVERYWHERE, DISK, PAUSE, SLOW_DISK, CUT_ONE_WAY, ISOLATE, LATE_METADATA, DISTURB, OTHER_CONTROLLER
+        KILL,
+        POWER,
+        POWER_EVERYWHERE,
+        DISK,
+        PAUSE,
+        SLOW_DISK,
+        CUT_ONE_WAY,
+        ISOLATE,
+        LATE_METADATA,
+        DISTURB,
+        OTHER_CONTROLLER
     }
 
     private final SimulatedCluster cluster;
@@ -38,7 +48,9 @@ final class Faults {
     private void next() {
         cluster.scheduler.schedule(50 + cluster.random.nextInt(500), () -> {
             if (!stopped && !kinds.isEmpty()) {
-                inject(kinds.get(cluster.random.nextInt(kinds.size())), cluster.machines.get(cluster.random.nextInt(cluster.machines.size())));
+                inject(
+                        kinds.get(cluster.random.nextInt(kinds.size())),
+                        cluster.machines.get(cluster.random.nextInt(cluster.machines.size())));
                 next();
             }
         });
@@ -56,10 +68,11 @@ final class Faults {
                 machine.losePower();
                 cluster.scheduler.schedule(duration, machine::start);
             }
-            case POWER_EVERYWHERE -> cluster.machines.forEach(each -> {
-                each.losePower();
-                cluster.scheduler.schedule(cluster.random.nextInt(duration), each::start);
-            });
+            case POWER_EVERYWHERE ->
+                cluster.machines.forEach(each -> {
+                    each.losePower();
+                    cluster.scheduler.schedule(cluster.random.nextInt(duration), each::start);
+                });
             case DISK -> {
                 if (mayLoseDisk(machine)) {
                     machine.loseDisk();
@@ -109,7 +122,10 @@ final class Faults {
      */
     private boolean mayLoseDisk(Machine machine) {
         // An operator may leave a single replica, or a single one in sync, at any time.
-        if (cluster.hasOperator() || cluster.hasDiskFaults() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.hasUnreportedLoss)) {
+        if (cluster.hasOperator()
+                || cluster.hasDiskFaults()
+                || cluster.minIsr() < 2
+                || cluster.machines.stream().anyMatch(other -> other.hasUnreportedLoss)) {
             return false;
         }
         for (int partition = 0; partition < cluster.partitions(); partition++) {

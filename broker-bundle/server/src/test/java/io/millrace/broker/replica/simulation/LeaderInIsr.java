@@ -8,9 +8,13 @@ final class LeaderInIsr implements Invariant {
     @Override
     public void check(SimulatedCluster cluster, int partition) {
         PartitionState state = cluster.state(partition);
-        if (state != null && (state.hasLeader() != state.isr().contains(state.leader()) || !state.replicas().containsAll(state.isr())
-                || !state.isr().stream().allMatch(cluster.quorum.latest().nodes()::isLive))) {
-            throw new Violation("partition " + partition + ": " + state + ", live nodes: " + cluster.quorum.latest().nodes().live());
+        if (state != null
+                && (state.hasLeader() != state.isr().contains(state.leader())
+                        || !state.replicas().containsAll(state.isr())
+                        || !state.isr().stream()
+                                .allMatch(cluster.quorum.latest().nodes()::isLive))) {
+            throw new Violation("partition " + partition + ": " + state + ", live nodes: "
+                    + cluster.quorum.latest().nodes().live());
         }
     }
 }

@@ -15,6 +15,7 @@ final class Machine {
     Uuid logDir;
     /** The epoch of the last registration, as stored in the data directory. */
     long epoch = -1;
+
     DataDirectory directory;
     /** Whether it runs a release that knows no metadata version. */
     boolean hasOldRelease;
@@ -22,6 +23,7 @@ final class Machine {
     int applied;
     /** Whether its disk was replaced or has lost records, and the controller does not know yet. */
     boolean hasUnreportedLoss;
+
     private long pausedUntil;
     private long slowUntil;
     private long metadataDelayedUntil;
@@ -124,8 +126,7 @@ final class Machine {
     }
 
     /** A copy of the data directory, whether the node runs or not. */
-    record Backup(Uuid logDir, DataDirectory directory, List<SimulatedLog> logs, long epoch, int applied) {
-    }
+    record Backup(Uuid logDir, DataDirectory directory, List<SimulatedLog> logs, long epoch, int applied) {}
 
     Backup backUp() {
         cluster.trace(id, "is backed up");

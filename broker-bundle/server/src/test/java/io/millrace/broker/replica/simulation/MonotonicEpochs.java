@@ -13,9 +13,12 @@ final class MonotonicEpochs implements Invariant {
     public void check(SimulatedCluster cluster, int partition) {
         PartitionState state = cluster.state(partition);
         PartitionState last = state == null ? null : previous.put(partition, state);
-        if (last != null && last != state && !last.equals(state)
-                && (state.partitionEpoch() <= last.partitionEpoch() || state.leaderEpoch() < last.leaderEpoch()
-                || state.leader() != last.leader() && state.leaderEpoch() == last.leaderEpoch())) {
+        if (last != null
+                && last != state
+                && !last.equals(state)
+                && (state.partitionEpoch() <= last.partitionEpoch()
+                        || state.leaderEpoch() < last.leaderEpoch()
+                        || state.leader() != last.leader() && state.leaderEpoch() == last.leaderEpoch())) {
             throw new Violation("partition " + partition + ": state " + last + " is followed by " + state);
         }
     }

@@ -13,9 +13,17 @@ final class MonotonicHighWatermark implements Invariant {
         for (Machine machine : cluster.machines) {
             Replica replica = machine.process == null ? null : machine.process.replicas[partition];
             if (replica != null && replica.asLeader() != null) {
-                check(machine, partition, replica.asLeader(), replica.asLeader().state().highWatermark());
+                check(
+                        machine,
+                        partition,
+                        replica.asLeader(),
+                        replica.asLeader().state().highWatermark());
             } else if (replica != null && replica.asFollower() != null) {
-                check(machine, partition, replica.asFollower(), replica.asFollower().readable().orElse(0));
+                check(
+                        machine,
+                        partition,
+                        replica.asFollower(),
+                        replica.asFollower().readable().orElse(0));
             }
         }
     }
@@ -23,7 +31,8 @@ final class MonotonicHighWatermark implements Invariant {
     private void check(Machine machine, int partition, Object role, long current) {
         Long last = previous.put(role, current);
         if (last != null && current < last) {
-            throw new Violation(machine + ", partition " + partition + ": the high watermark goes back from " + last + " to " + current);
+            throw new Violation(machine + ", partition " + partition + ": the high watermark goes back from " + last
+                    + " to " + current);
         }
     }
 }

@@ -13,8 +13,7 @@ final class NoAcknowledgedLoss implements Invariant {
      * @param truncations the log's truncation count at that time
      * @param seen how many of the acknowledged records it has
      */
-    private record Compared(int truncations, int seen) {
-    }
+    private record Compared(int truncations, int seen) {}
 
     private final Map<SimulatedLog, Compared> compared = new HashMap<>();
 
@@ -35,7 +34,8 @@ final class NoAcknowledgedLoss implements Invariant {
 
     private void check(Machine machine, SimulatedLog log, ClientHistory history, int partition) {
         if (log.hasHole()) {
-            throw new Violation(machine + " may lead partition " + partition + " and has a hole at offset " + log.corruptOffset());
+            throw new Violation(
+                    machine + " may lead partition " + partition + " and has a hole at offset " + log.corruptOffset());
         }
         Compared before = compared.get(log);
         int from = before != null && before.truncations == log.truncations() ? before.seen : 0;
@@ -47,8 +47,9 @@ final class NoAcknowledgedLoss implements Invariant {
             long offset = history.acknowledgedOffset(number);
             long record = history.acknowledged(offset);
             if (offset >= log.journaledEnd() || log.record(offset) != record) {
-                throw new Violation(machine + " may lead partition " + partition + " but lacks record " + record + ", acknowledged at offset " + offset
-                        + "; its log has " + log.journaledEnd() + " of " + log.endOffset() + " on stable storage");
+                throw new Violation(machine + " may lead partition " + partition + " but lacks record " + record
+                        + ", acknowledged at offset " + offset + "; its log has " + log.journaledEnd() + " of "
+                        + log.endOffset() + " on stable storage");
             }
         }
         compared.put(log, new Compared(log.truncations(), count));

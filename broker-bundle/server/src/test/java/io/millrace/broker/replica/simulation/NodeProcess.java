@@ -66,7 +66,11 @@ final class NodeProcess {
      * Whether the image has this process's registration. Assignments for an earlier registration do not apply to it.
      */
     boolean isRegisteredIn(ClusterImage image) {
-        return epoch != NOT_REGISTERED && image.nodes().node(machine.id).filter(node -> node.epoch() == epoch).isPresent();
+        return epoch != NOT_REGISTERED
+                && image.nodes()
+                        .node(machine.id)
+                        .filter(node -> node.epoch() == epoch)
+                        .isPresent();
     }
 
     void apply(int index) {
@@ -81,7 +85,8 @@ final class NodeProcess {
         ClusterImage image = cluster.quorum.image(applied);
         if (isRegisteredIn(image)) {
             if (machine.hasOldRelease && image.nodes().metadataVersion() > MetadataVersion.INITIAL) {
-                throw new Violation(machine + " is registered, and its release cannot read metadata version " + image.nodes().metadataVersion());
+                throw new Violation(machine + " is registered, and its release cannot read metadata version "
+                        + image.nodes().metadataVersion());
             }
             for (Replica replica : replicas) {
                 replica.applyImage(image);
@@ -105,20 +110,26 @@ final class NodeProcess {
         long sent = cluster.scheduler.now();
         if (epoch == NOT_REGISTERED) {
             Registration registration = registration();
-            sendToController(remote -> remote.submit(controller -> controller.register(DefectInjection.trusted(registration, controller.image(), cluster.defect), cluster.scheduler.now()), decision -> {
-                if (decision.error() == Errors.NONE) {
-                    long registered = remote.epoch(machine.id);
-                    reply(remote.process, () -> registered(registered));
-                } else if (decision.error() == Errors.UNSUPPORTED_VERSION) {
-                    reply(remote.process, this::exit);
-                }
-            }));
+            sendToController(remote -> remote.submit(
+                    controller -> controller.register(
+                            DefectInjection.trusted(registration, controller.image(), cluster.defect),
+                            cluster.scheduler.now()),
+                    decision -> {
+                        if (decision.error() == Errors.NONE) {
+                            long registered = remote.epoch(machine.id);
+                            reply(remote.process, () -> registered(registered));
+                        } else if (decision.error() == Errors.UNSUPPORTED_VERSION) {
+                            reply(remote.process, this::exit);
+                        }
+                    }));
         } else {
-            Heartbeat heartbeat = new Heartbeat(machine.id, epoch, cluster.defect == Defect.LEASE_BEFORE_METADATA ? Long.MAX_VALUE : applied);
-            sendToController(remote -> remote.submit(controller -> controller.heartbeat(heartbeat, cluster.scheduler.now()), decision -> {
-                boolean live = decision.error() == Errors.NONE && remote.isLive(machine.id, heartbeat.epoch());
-                reply(remote.process, () -> onHeartbeatResponse(heartbeat, sent, decision.error(), live));
-            }));
+            Heartbeat heartbeat = new Heartbeat(
+                    machine.id, epoch, cluster.defect == Defect.LEASE_BEFORE_METADATA ? Long.MAX_VALUE : applied);
+            sendToController(remote ->
+                    remote.submit(controller -> controller.heartbeat(heartbeat, cluster.scheduler.now()), decision -> {
+                        boolean live = decision.error() == Errors.NONE && remote.isLive(machine.id, heartbeat.epoch());
+                        reply(remote.process, () -> onHeartbeatResponse(heartbeat, sent, decision.error(), live));
+                    }));
         }
         schedule(hasLease() ? LeaseTimes.DEFAULT.heartbeatInterval() : 100, this::heartbeat);
     }
@@ -127,10 +138,19 @@ final class NodeProcess {
         List<NodeImage.Address> addresses = List.of(new NodeImage.Address("cluster", "node-" + machine.id, 9094));
         LogCondition kept = machine.directory.kept();
         if (machine.hasOldRelease) {
-            return new Registration(machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(), machine.epoch, kept);
+            return new Registration(
+                    machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(), machine.epoch, kept);
         }
-        return new Registration(machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST),
-                machine.epoch, kept, machine.directory.report(incarnation));
+        return new Registration(
+                machine.id,
+                incarnation,
+                addresses,
+                null,
+                List.of(machine.logDir),
+                Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST),
+                machine.epoch,
+                kept,
+                machine.directory.report(incarnation));
     }
 
     private void exit() {
@@ -162,7 +182,9 @@ final class NodeProcess {
     void sendToController(Consumer<SimulatedController> request) {
         int leader = cluster.quorum.leader();
         if (cluster.defect == Defect.FORMER_CONTROLLER_GRANTS && cluster.random.nextInt(3) > 0) {
-            cluster.machines.stream().filter(other -> other.process != null && other.process.controller != null).forEach(other -> send(other, request));
+            cluster.machines.stream()
+                    .filter(other -> other.process != null && other.process.controller != null)
+                    .forEach(other -> send(other, request));
         } else if (leader >= 0) {
             send(cluster.machines.get(leader), request);
         }

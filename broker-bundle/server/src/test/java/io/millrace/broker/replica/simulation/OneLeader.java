@@ -17,13 +17,16 @@ final class OneLeader implements Invariant {
                 continue;
             }
             int epoch = leading.state().leaderEpoch();
-            NodeProcess before = byEpoch.computeIfAbsent(partition, _ -> new HashMap<>()).putIfAbsent(epoch, machine.process);
+            NodeProcess before =
+                    byEpoch.computeIfAbsent(partition, _ -> new HashMap<>()).putIfAbsent(epoch, machine.process);
             if (before != null && before != machine.process) {
-                throw new Violation("partition " + partition + ": " + machine + " leads in epoch " + epoch + ", in which " + before.machine + " has led");
+                throw new Violation("partition " + partition + ": " + machine + " leads in epoch " + epoch
+                        + ", in which " + before.machine + " has led");
             }
             if (leading.serves() && !machine.isPaused() && !cluster.quorum.wasHandedOver(partition, epoch)) {
                 if (serving != null) {
-                    throw new Violation("partition " + partition + ": both " + serving.machine + " and " + machine + " serve it");
+                    throw new Violation(
+                            "partition " + partition + ": both " + serving.machine + " and " + machine + " serve it");
                 }
                 serving = machine.process;
             }

@@ -18,7 +18,9 @@ import java.util.Random;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reassigns partitions, cancels that, elects preferred leaders and changes {@code min.insync.replicas}, at any moment. */
+/**
+ * Reassigns partitions, cancels that, elects preferred leaders and changes {@code min.insync.replicas}, at any moment.
+ */
 final class Operator {
 
     private final SimulatedCluster cluster;
@@ -37,7 +39,11 @@ final class Operator {
     void start() {
         if (throttled && !cluster.hasDiskFaults()) {
             // From a single replica, which can fall behind and fail by itself.
-            submit((image, topic) -> set(topic, 0, Reassignment.begin(image, topic, 0, List.of(image.partition(topic, 0).leader()))));
+            submit((image, topic) -> set(
+                    topic,
+                    0,
+                    Reassignment.begin(
+                            image, topic, 0, List.of(image.partition(topic, 0).leader()))));
             submit((image, _) -> Reassignment.completed(image));
         }
         act();
@@ -52,8 +58,13 @@ final class Operator {
     /** Returns the records that the metadata quorum commits for these. */
     static List<MetadataRecord> enforced(ClusterImage image, List<MetadataRecord> records, Defect defect) {
         boolean configuration = records.getFirst() instanceof MetadataRecord.TopicConfigured;
-        if (configuration ? defect == Defect.ELR_OUTLIVES_MIN_ISR : defect == Defect.REPLICA_REMOVED_IN_SAME_EPOCH
-                && records.stream().allMatch(record -> record instanceof PartitionSet set && set.state().elr().isEmpty() && set.state().lastKnownElr().isEmpty())) {
+        if (configuration
+                ? defect == Defect.ELR_OUTLIVES_MIN_ISR
+                : defect == Defect.REPLICA_REMOVED_IN_SAME_EPOCH
+                        && records.stream()
+                                .allMatch(record -> record instanceof PartitionSet set
+                                        && set.state().elr().isEmpty()
+                                        && set.state().lastKnownElr().isEmpty())) {
             return records;
         }
         return PartitionInvariants.enforce(image, records);
@@ -65,16 +76,19 @@ final class Operator {
         }
         int index = random.nextInt(cluster.partitions());
         List<Integer> target = someNodes();
-        Map<String, String> config = Map.of(Replication.MIN_ISR, Integer.toString(Math.max(minReplicas(2), 1 + random.nextInt(3))));
-        submit(switch (throttled ? 0 : random.nextInt(6)) {
-            case 0, 1 -> (image, topic) -> set(topic, index, Reassignment.begin(image, topic, index, target));
-            case 2 -> (image, topic) -> cancel(image, topic, index);
-            case 3 -> (image, _) -> PreferredLeaders.next(image);
-            // Without it the default applies, which follows the number of replicas.
-            case 4 -> (_, topic) -> List.of(new MetadataRecord.TopicConfigured(topic.id(), Map.of()));
-            default -> (_, topic) -> List.of(new MetadataRecord.TopicConfigured(topic.id(), config));
-        });
-        cluster.scheduler.schedule(1 + random.nextInt(throttled ? 9_000 : random.nextBoolean() ? 100 : 1_000), this::act);
+        Map<String, String> config =
+                Map.of(Replication.MIN_ISR, Integer.toString(Math.max(minReplicas(2), 1 + random.nextInt(3))));
+        submit(
+                switch (throttled ? 0 : random.nextInt(6)) {
+                    case 0, 1 -> (image, topic) -> set(topic, index, Reassignment.begin(image, topic, index, target));
+                    case 2 -> (image, topic) -> cancel(image, topic, index);
+                    case 3 -> (image, _) -> PreferredLeaders.next(image);
+                    // Without it the default applies, which follows the number of replicas.
+                    case 4 -> (_, topic) -> List.of(new MetadataRecord.TopicConfigured(topic.id(), Map.of()));
+                    default -> (_, topic) -> List.of(new MetadataRecord.TopicConfigured(topic.id(), config));
+                });
+        cluster.scheduler.schedule(
+                1 + random.nextInt(throttled ? 9_000 : random.nextBoolean() ? 100 : 1_000), this::act);
     }
 
     /** An operator who sees that a partition has gone offline during a reassignment is likely to cancel it. */
@@ -102,8 +116,14 @@ final class Operator {
         List<Integer> remaining = state.replicas().stream()
                 .filter(node -> !state.adding().contains(node) || node == state.leader())
                 .toList();
-        return new PartitionState(remaining, List.of(), List.of(), state.isr().stream().filter(remaining::contains).toList(),
-                state.elr().stream().filter(remaining::contains).toList(), state.leader(), state.leaderEpoch(),
+        return new PartitionState(
+                remaining,
+                List.of(),
+                List.of(),
+                state.isr().stream().filter(remaining::contains).toList(),
+                state.elr().stream().filter(remaining::contains).toList(),
+                state.leader(),
+                state.leaderEpoch(),
                 state.partitionEpoch() + 1);
     }
 
@@ -114,7 +134,8 @@ final class Operator {
     }
 
     private List<Integer> someNodes() {
-        List<Integer> nodes = new ArrayList<>(cluster.machines.stream().map(machine -> machine.id).toList());
+        List<Integer> nodes = new ArrayList<>(
+                cluster.machines.stream().map(machine -> machine.id).toList());
         Collections.shuffle(nodes, random);
         return List.copyOf(nodes.subList(0, Math.max(minReplicas(SimulatedCluster.REPLICAS), 1 + random.nextInt(3))));
     }
@@ -130,10 +151,19 @@ final class Operator {
 
     private void submit(BiFunction<ClusterImage, TopicImage, List<MetadataRecord>> change) {
         if (cluster.quorum.leader() >= 0) {
-            cluster.machines.get(cluster.quorum.leader()).run(process -> process.sendToController(active -> active.submit(controller -> {
-                ClusterImage image = controller.image();
-                return new Decision(Errors.NONE, change.apply(image, image.topic(SimulatedCluster.TOPIC).orElseThrow()));
-            }, _ -> {})));
+            cluster.machines
+                    .get(cluster.quorum.leader())
+                    .run(process -> process.sendToController(active -> active.submit(
+                            controller -> {
+                                ClusterImage image = controller.image();
+                                return new Decision(
+                                        Errors.NONE,
+                                        change.apply(
+                                                image,
+                                                image.topic(SimulatedCluster.TOPIC)
+                                                        .orElseThrow()));
+                            },
+                            _ -> {})));
         }
     }
 }

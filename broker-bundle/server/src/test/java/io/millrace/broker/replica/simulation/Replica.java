@@ -25,11 +25,13 @@ final class Replica {
     private int leaderEpoch = -1;
     /** At first it may have a log from before the start. */
     private boolean isReplica = true;
+
     private SimulatedLeader asLeader;
     private SimulatedFollower asFollower;
     private boolean isOffline;
     /** Whether this process knows that the log has a corrupt record. */
     private boolean isDamaged;
+
     private long nextLeaveIsrAt;
     /** Whether another sync was requested while the disk was busy. */
     private boolean syncAgain;
@@ -103,12 +105,20 @@ final class Replica {
             if (cluster.defect == Defect.WAITERS_OUTLIVE_LEADERSHIP) {
                 staleProducers.forEach(asLeader::waitOn);
             }
-        } else if (state.hasLeader() && state.leader() != self && state.replicas().contains(self)) {
+        } else if (state.hasLeader()
+                && state.leader() != self
+                && state.replicas().contains(self)) {
             if (isDamaged && !state.presumedComplete().contains(self)) {
                 truncateDamage();
                 known = Math.min(known, log.endOffset());
             }
-            cluster.trace(self, "follows %d in %d in epoch %d with %d records", state.leader(), partition, leaderEpoch, log.endOffset());
+            cluster.trace(
+                    self,
+                    "follows %d in %d in epoch %d with %d records",
+                    state.leader(),
+                    partition,
+                    leaderEpoch,
+                    log.endOffset());
             asFollower = new SimulatedFollower(this, cluster.machines.get(state.leader()), leaderEpoch, known);
         }
         cluster.touch(partition);
@@ -129,7 +139,9 @@ final class Replica {
 
     /** Empty unless it knows that the partition has no leader. */
     Optional<ReplicaLogInfo> describe() {
-        return isOffline && log.journaledEnd() == log.endOffset() ? Optional.of(log.describe(leaderEpoch, isDamaged)) : Optional.empty();
+        return isOffline && log.journaledEnd() == log.endOffset()
+                ? Optional.of(log.describe(leaderEpoch, isDamaged))
+                : Optional.empty();
     }
 
     private void leaveIsr() {
@@ -140,12 +152,26 @@ final class Replica {
             return;
         }
         nextLeaveIsrAt = cluster.scheduler.now() + 500;
-        process.sendToController(active -> active.submit(controller -> new Decision(Errors.NONE, process != process.machine.process || !isDamaged ? List.of()
-                : DiskFailure.onLogDamage(controller.image(), controller.image().topic(SimulatedCluster.TOPIC).orElseThrow(), partition, self)), _ -> { }));
+        process.sendToController(active -> active.submit(
+                controller -> new Decision(
+                        Errors.NONE,
+                        process != process.machine.process || !isDamaged
+                                ? List.of()
+                                : DiskFailure.onLogDamage(
+                                        controller.image(),
+                                        controller
+                                                .image()
+                                                .topic(SimulatedCluster.TOPIC)
+                                                .orElseThrow(),
+                                        partition,
+                                        self)),
+                _ -> {}));
     }
 
     private long highWatermark() {
-        long known = asLeader != null ? asLeader.state().highWatermark() : asFollower != null ? asFollower.highWatermark() : log.highWatermark();
+        long known = asLeader != null
+                ? asLeader.state().highWatermark()
+                : asFollower != null ? asFollower.highWatermark() : log.highWatermark();
         log.checkpoint(known);
         return known;
     }
@@ -155,9 +181,13 @@ final class Replica {
      */
     void acknowledgeStale(long highWatermark) {
         if (cluster.defect == Defect.WAITERS_OUTLIVE_LEADERSHIP) {
-            staleProducers.stream().filter(producer -> producer.offset() <= highWatermark)
-                    .forEach(producer -> cluster.history(partition).acknowledged(producer.offset() - 1, producer.record()));
-            staleProducers = staleProducers.stream().filter(producer -> producer.offset() > highWatermark).toList();
+            staleProducers.stream()
+                    .filter(producer -> producer.offset() <= highWatermark)
+                    .forEach(producer ->
+                            cluster.history(partition).acknowledged(producer.offset() - 1, producer.record()));
+            staleProducers = staleProducers.stream()
+                    .filter(producer -> producer.offset() > highWatermark)
+                    .toList();
         }
     }
 
@@ -203,10 +233,16 @@ final class Replica {
     void requestIsrChange(IsrChangeRequest request) {
         process.schedule(500, () -> onIsrChangeResponse(request, Errors.REQUEST_TIMED_OUT));
         IsrChangeRequest unchanged = cluster.defect == Defect.ANY_NODE_EPOCH ? null : request;
-        process.sendToController(active -> active.submit(controller -> {
-            IsrChangeRequest effective = unchanged != null ? unchanged : DefectInjection.withNodeEpochs(request, controller.image());
-            return controller.alterIsr(cluster.defect == Defect.ANY_PARTITION_EPOCH ? DefectInjection.withPartitionEpoch(effective, controller.image()) : effective);
-        }, decision -> process.reply(active.process, () -> onIsrChangeResponse(request, decision.error()))));
+        process.sendToController(active -> active.submit(
+                controller -> {
+                    IsrChangeRequest effective =
+                            unchanged != null ? unchanged : DefectInjection.withNodeEpochs(request, controller.image());
+                    return controller.alterIsr(
+                            cluster.defect == Defect.ANY_PARTITION_EPOCH
+                                    ? DefectInjection.withPartitionEpoch(effective, controller.image())
+                                    : effective);
+                },
+                decision -> process.reply(active.process, () -> onIsrChangeResponse(request, decision.error()))));
     }
 
     private void onIsrChangeResponse(IsrChangeRequest request, Errors error) {

@@ -15,9 +15,19 @@ final class ReplicasEqual implements Invariant {
             if (machine.process != null) {
                 Replica replica = machine.process.replicas[partition];
                 if (replica.asLeader() != null) {
-                    compare(cluster, replica, replica.asLeader(), replica.asLeader().state().leaderEpoch(), replica.asLeader().state().highWatermark());
+                    compare(
+                            cluster,
+                            replica,
+                            replica.asLeader(),
+                            replica.asLeader().state().leaderEpoch(),
+                            replica.asLeader().state().highWatermark());
                 } else if (replica.asFollower() != null) {
-                    compare(cluster, replica, replica.asFollower(), replica.asFollower().leaderEpoch(), replica.asFollower().readable().orElse(0));
+                    compare(
+                            cluster,
+                            replica,
+                            replica.asFollower(),
+                            replica.asFollower().leaderEpoch(),
+                            replica.asFollower().readable().orElse(0));
                 }
             }
         }
@@ -25,7 +35,8 @@ final class ReplicasEqual implements Invariant {
         for (Machine machine : cluster.machines) {
             SimulatedLeader leading = machine.process == null ? null : machine.process.replicas[partition].asLeader();
             // The last records of a leader that has handed over are compared only when its successor exposes them.
-            if (leading != null && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
+            if (leading != null
+                    && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
                 cluster.history(partition).committed(leading.state().committed());
             }
         }
@@ -35,7 +46,8 @@ final class ReplicasEqual implements Invariant {
         boolean isNewest = leaderEpoch == cluster.state(replica.partition).leaderEpoch();
         long from = compared.getOrDefault(role, 0L);
         for (long offset = from; offset < highWatermark; offset++) {
-            cluster.history(replica.partition).visible(offset, replica.log.record(offset), isNewest, replica.process.machine.toString());
+            cluster.history(replica.partition)
+                    .visible(offset, replica.log.record(offset), isNewest, replica.process.machine.toString());
         }
         if (highWatermark > from) {
             compared.put(role, highWatermark);

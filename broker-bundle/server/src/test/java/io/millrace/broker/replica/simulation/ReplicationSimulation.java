@@ -11,8 +11,7 @@ import java.util.Optional;
  */
 public final class ReplicationSimulation {
 
-    private ReplicationSimulation() {
-    }
+    private ReplicationSimulation() {}
 
     /** @return the violation, if there was one */
     static Optional<Violation> run(long seed, Defect defect, List<String> trace) {
@@ -26,7 +25,9 @@ public final class ReplicationSimulation {
 
     public static void main(String[] arguments) {
         boolean isSingleSeed = arguments[0].equals("seed");
-        Defect defect = arguments.length > (isSingleSeed ? 2 : 1) ? Defect.valueOf(arguments[isSingleSeed ? 2 : 1]) : Defect.NONE;
+        Defect defect = arguments.length > (isSingleSeed ? 2 : 1)
+                ? Defect.valueOf(arguments[isSingleSeed ? 2 : 1])
+                : Defect.NONE;
         if (isSingleSeed) {
             List<String> trace = new ArrayList<>();
             Optional<Violation> violation = run(Long.parseLong(arguments[1]), defect, trace);
@@ -44,6 +45,8 @@ public final class ReplicationSimulation {
                 System.out.println("seed " + seed + ": " + violation.get().getMessage());
             }
         }
-        System.out.printf("%d of %s seeds from %d on failed, %d s%n", found, arguments[0], first, (System.nanoTime() - start) / 1_000_000_000);
+        System.out.printf(
+                "%d of %s seeds from %d on failed, %d s%n",
+                found, arguments[0], first, (System.nanoTime() - start) / 1_000_000_000);
     }
 }

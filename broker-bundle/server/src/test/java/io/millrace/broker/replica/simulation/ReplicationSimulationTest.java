@@ -27,11 +27,23 @@ class ReplicationSimulationTest {
 
     @Test
     void acknowledgedRecordsSurviveAndReplicasConverge() {
-        LongStream.range(first, first + SEEDS).parallel().filter(seed -> ReplicationSimulation.run(seed, Defect.NONE, null).isPresent()).findFirst().ifPresent(seed -> {
-            List<String> events = new ArrayList<>();
-            Optional<Violation> violation = ReplicationSimulation.run(seed, Defect.NONE, events);
-            assertThat(violation).as("seed %d, after %s", seed, String.join("\n", events.subList(Math.max(0, events.size() - LAST_EVENTS), events.size()))).isEmpty();
-        });
+        LongStream.range(first, first + SEEDS)
+                .parallel()
+                .filter(seed ->
+                        ReplicationSimulation.run(seed, Defect.NONE, null).isPresent())
+                .findFirst()
+                .ifPresent(seed -> {
+                    List<String> events = new ArrayList<>();
+                    Optional<Violation> violation = ReplicationSimulation.run(seed, Defect.NONE, events);
+                    assertThat(violation)
+                            .as(
+                                    "seed %d, after %s",
+                                    seed,
+                                    String.join(
+                                            "\n",
+                                            events.subList(Math.max(0, events.size() - LAST_EVENTS), events.size())))
+                            .isEmpty();
+                });
     }
 
     /**
@@ -43,7 +55,11 @@ class ReplicationSimulationTest {
     @Tag(Suite.SEARCH)
     void everyDefectIsFound(Defect defect) {
         int within = Defect.RARE.contains(defect) ? 10_000 : 1_000;
-        assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> ReplicationSimulation.run(seed, defect, null).isPresent())).isTrue();
+        assertThat(LongStream.range(0, within)
+                        .parallel()
+                        .anyMatch(seed ->
+                                ReplicationSimulation.run(seed, defect, null).isPresent()))
+                .isTrue();
     }
 
     @Test

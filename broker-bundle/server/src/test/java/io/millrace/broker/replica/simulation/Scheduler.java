@@ -6,10 +6,10 @@ import java.util.PriorityQueue;
 /** The event queue of the simulation, in simulated milliseconds. Single-threaded and deterministic. */
 final class Scheduler {
 
-    private record Event(long at, long number, Runnable action) {
-    }
+    private record Event(long at, long number, Runnable action) {}
 
-    private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
     private long now;
     private long count;
 

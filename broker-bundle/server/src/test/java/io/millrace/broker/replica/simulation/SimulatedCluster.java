@@ -30,10 +30,16 @@ final class SimulatedCluster {
     final List<Machine> machines = new ArrayList<>();
     /** {@code replica.lag.time.max.ms}. Messages can be delayed for longer than this. */
     final long maxLagMs;
+
     private final List<String> trace;
     private final List<ClientHistory> histories = new ArrayList<>();
-    private final List<Invariant> invariants = List.of(new NoAcknowledgedLoss(), new LeaderInIsr(), new OneLeader(), new ReplicasEqual(),
-            new MonotonicEpochs(), new MonotonicHighWatermark());
+    private final List<Invariant> invariants = List.of(
+            new NoAcknowledgedLoss(),
+            new LeaderInIsr(),
+            new OneLeader(),
+            new ReplicasEqual(),
+            new MonotonicEpochs(),
+            new MonotonicHighWatermark());
     private final Clients clients = new Clients(this);
     private final int minIsr;
     /** Null in runs without one. */
@@ -42,6 +48,7 @@ final class SimulatedCluster {
     private DiskFaults diskFaults;
     /** Whether nodes start with an old release, and are upgraded and rolled back at random. */
     private final boolean mixedReleases;
+
     private final Random faultRandom;
     private int touched;
     private boolean quiet = true;
@@ -93,7 +100,7 @@ final class SimulatedCluster {
             diskFaults.start();
         }
         long end = scheduler.now() + FAULT_PHASE_MS;
-        while (step(end)) { }
+        while (step(end)) {}
         traceAll("no more faults");
         faults.stop();
         if (operator != null) {
@@ -106,7 +113,7 @@ final class SimulatedCluster {
         network.heal();
         machines.forEach(Machine::heal);
         long written = scheduler.now() + 1_000;
-        while (step(written)) { }
+        while (step(written)) {}
         clients.stop();
         runUntil(this::isConverged, "all replicas are equal and in sync");
     }
@@ -115,20 +122,24 @@ final class SimulatedCluster {
         ClusterImage image = quorum.latest();
         Uuid id = uuid();
         List<MetadataRecord> records = new ArrayList<>();
-        records.add(new MetadataRecord.TopicCreated(id, TOPIC, partitions(), 0, Map.of("min.insync.replicas", Integer.toString(minIsr))));
+        records.add(new MetadataRecord.TopicCreated(
+                id, TOPIC, partitions(), 0, Map.of("min.insync.replicas", Integer.toString(minIsr))));
         records.add(new MetadataRecord.ReplicationFixed(id));
         List<PartitionState> placed = Placement.place(image, partitions(), REPLICAS);
         for (int partition = 0; partition < partitions(); partition++) {
             records.add(new MetadataRecord.PartitionSet(id, partition, placed.get(partition)));
         }
-        machines.get(quorum.leader()).process.sendToController(controller -> controller.submit(_ -> new Decision(Errors.NONE, records), _ -> { }));
+        machines.get(quorum.leader())
+                .process
+                .sendToController(controller -> controller.submit(_ -> new Decision(Errors.NONE, records), _ -> {}));
     }
 
     private void runUntil(java.util.function.BooleanSupplier reached, String what) {
         long end = scheduler.now() + RECOVERY_MS;
         while (!reached.getAsBoolean()) {
             if (!step(end)) {
-                throw new Violation("after " + RECOVERY_MS + " ms without faults, this is still not true: " + what + ": " + describe());
+                throw new Violation("after " + RECOVERY_MS + " ms without faults, this is still not true: " + what
+                        + ": " + describe());
             }
         }
     }
@@ -148,7 +159,9 @@ final class SimulatedCluster {
     private boolean isConverged() {
         for (int partition = 0; partition < partitions(); partition++) {
             PartitionState state = state(partition);
-            if (!state.hasLeader() || state.isr().size() < state.replicas().size() || Reassignment.isInProgress(state)) {
+            if (!state.hasLeader()
+                    || state.isr().size() < state.replicas().size()
+                    || Reassignment.isInProgress(state)) {
                 return false;
             }
             if (state.replicas().size() < REPLICAS && (operator == null || hasDiskFaults())) {
@@ -156,11 +169,14 @@ final class SimulatedCluster {
             }
             SimulatedLog first = machines.get(state.leader()).logs[partition];
             for (int node : state.replicas()) {
-                if (machines.get(node).process == null || machines.get(node).logs[partition].isCorrupt()) {
+                if (machines.get(node).process == null
+                        || machines.get(node).logs[partition].isCorrupt()) {
                     return false;
                 }
                 Replica replica = machines.get(node).process.replicas[partition];
-                long highWatermark = replica.asLeader() != null ? replica.asLeader().state().highWatermark() : replica.asFollower() != null ? replica.asFollower().highWatermark() : -1;
+                long highWatermark = replica.asLeader() != null
+                        ? replica.asLeader().state().highWatermark()
+                        : replica.asFollower() != null ? replica.asFollower().highWatermark() : -1;
                 if (highWatermark != first.endOffset() || replica.log.endOffset() != highWatermark) {
                     return false;
                 }
@@ -191,7 +207,10 @@ final class SimulatedCluster {
     /** Chooses the release that a node starts with. There are no rollbacks once the faults have stopped. */
     boolean startsOldRelease(Machine machine) {
         boolean first = scheduler.now() == 0;
-        return mixedReleases && (first ? machine.id > 0 && faultRandom.nextBoolean() || machine.id == 1 : !quiet && faultRandom.nextInt(4) == 0 && !machine.hasUnreportedLoss);
+        return mixedReleases
+                && (first
+                        ? machine.id > 0 && faultRandom.nextBoolean() || machine.id == 1
+                        : !quiet && faultRandom.nextInt(4) == 0 && !machine.hasUnreportedLoss);
     }
 
     int minIsr() {
@@ -209,7 +228,9 @@ final class SimulatedCluster {
     /** Returns the partition's state in the latest metadata; null before the topic exists. */
     PartitionState state(int partition) {
         ClusterImage newest = quorum.latest();
-        return newest.topic(TOPIC).map(topic -> newest.partition(topic, partition)).orElse(null);
+        return newest.topic(TOPIC)
+                .map(topic -> newest.partition(topic, partition))
+                .orElse(null);
     }
 
     /** Marks a partition as possibly changed, so that its invariants are checked. */
@@ -237,7 +258,9 @@ final class SimulatedCluster {
         if (random.nextBoolean() && quorum.leader() >= 0 && quorum.leader() != dead.id) {
             scheduler.schedule(2, () -> {
                 if (dead.process == null && quorum.leader() >= 0) {
-                    machines.get(quorum.leader()).run(process -> process.sendToController(controller -> controller.submit(active -> active.fenceBroker(dead.id, epoch), _ -> { })));
+                    machines.get(quorum.leader())
+                            .run(process -> process.sendToController(controller ->
+                                    controller.submit(active -> active.fenceBroker(dead.id, epoch), _ -> {})));
                 }
             });
         }

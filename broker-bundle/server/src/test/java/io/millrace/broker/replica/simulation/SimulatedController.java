@@ -22,8 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Drives a {@link Controller}. Each decision is committed before the next one is made. */
 final class SimulatedController {
 
-    private record Request(Function<Controller, Decision> decide, Consumer<Decision> callback) {
-    }
+    private record Request(Function<Controller, Decision> decide, Consumer<Decision> callback) {}
 
     final NodeProcess process;
     final int term;
@@ -45,7 +44,7 @@ final class SimulatedController {
     private void tick() {
         if (cluster.quorum.isLedBy(this)) {
             if (!busy && controller.nextDeadline() <= cluster.scheduler.now()) {
-                submit(active -> active.fenceExpired(cluster.scheduler.now()), _ -> { });
+                submit(active -> active.fenceExpired(cluster.scheduler.now()), _ -> {});
             }
             if (!busy && cluster.isFormed()) {
                 maintain(controller.image());
@@ -57,15 +56,18 @@ final class SimulatedController {
     private void maintain(ClusterImage image) {
         if (image != maintained) {
             maintained = image;
-            submit(active -> new Decision(Errors.NONE, DefectInjection.upgrade(active.image(), cluster.defect)), _ -> { });
-            submit(active -> new Decision(Errors.NONE, ReplicaReplacement.next(active.image())), _ -> { });
+            submit(
+                    active -> new Decision(Errors.NONE, DefectInjection.upgrade(active.image(), cluster.defect)),
+                    _ -> {});
+            submit(active -> new Decision(Errors.NONE, ReplicaReplacement.next(active.image())), _ -> {});
             if (!cluster.hasOperator()) {
-                submit(active -> new Decision(Errors.NONE, Reassignment.completed(active.image())), _ -> { });
+                submit(active -> new Decision(Errors.NONE, Reassignment.completed(active.image())), _ -> {});
             }
         }
         for (TopicImage topic : image.topics()) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
-                if (UncleanRecovery.isPossible(image, image.partition(topic, partition)) && cluster.defect != Defect.NO_UNCLEAN_RECOVERY) {
+                if (UncleanRecovery.isPossible(image, image.partition(topic, partition))
+                        && cluster.defect != Defect.NO_UNCLEAN_RECOVERY) {
                     LogComparison.start(this, image, topic, partition);
                 }
             }
@@ -111,7 +113,8 @@ final class SimulatedController {
     private Decision retry(Request request, Decision rejected) {
         Decision decision = request.decide.apply(controller);
         if (!decision.equals(rejected)) {
-            throw new Violation("the controller relies on " + rejected + ", which was rejected, and now decides " + decision);
+            throw new Violation(
+                    "the controller relies on " + rejected + ", which was rejected, and now decides " + decision);
         }
         return decision;
     }

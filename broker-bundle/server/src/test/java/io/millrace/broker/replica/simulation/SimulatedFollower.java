@@ -1,7 +1,7 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.replica.FetchResult;
 import io.millrace.broker.replica.FetchPosition;
+import io.millrace.broker.replica.FetchResult;
 import io.millrace.broker.replica.FollowerState;
 import io.millrace.broker.replica.FollowerStep;
 import java.util.List;
@@ -48,14 +48,16 @@ final class SimulatedFollower {
         lastFetchAt = cluster.scheduler.now();
         int fetch = ++fetches;
         FetchPosition position = state.position(log);
-        send(position, (result, records) -> replica.process.reply(leader.process, () -> {
-            if (replica.asFollower() == this) {
-                onFetchResult(position, result, records);
-                if (fetch == fetches) {
-                    fetch();
-                }
-            }
-        }));
+        send(
+                position,
+                (result, records) -> replica.process.reply(leader.process, () -> {
+                    if (replica.asFollower() == this) {
+                        onFetchResult(position, result, records);
+                        if (fetch == fetches) {
+                            fetch();
+                        }
+                    }
+                }));
     }
 
     private void send(FetchPosition position, SimulatedLeader.FetchCallback reader) {
@@ -82,10 +84,16 @@ final class SimulatedFollower {
                 }
             }
             case FollowerStep.Truncate truncate -> {
-                cluster.trace(replica.process.machine.id, "truncates partition %d from %d to %d", replica.partition, log.endOffset(), truncate.offset());
+                cluster.trace(
+                        replica.process.machine.id,
+                        "truncates partition %d from %d to %d",
+                        replica.partition,
+                        log.endOffset(),
+                        truncate.offset());
                 replica.truncate(truncate.offset(), cluster.defect != Defect.TRUNCATION_NOT_JOURNALED);
             }
-            case FollowerStep.RestartAt _ -> throw new Violation("unexpected restart: no log in the simulation advances its start offset");
+            case FollowerStep.RestartAt _ ->
+                throw new Violation("unexpected restart: no log in the simulation advances its start offset");
         }
         state.onStepDone(result, log);
         replica.acknowledgeStale(state.readable().orElse(0));

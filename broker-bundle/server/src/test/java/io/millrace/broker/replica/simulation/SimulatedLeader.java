@@ -1,12 +1,12 @@
 package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.control.IsrChangeRequest;
-import io.millrace.broker.replica.PartitionAssignment;
 import io.millrace.broker.replica.EpochEnd;
-import io.millrace.broker.replica.FetchResult;
 import io.millrace.broker.replica.FetchPosition;
+import io.millrace.broker.replica.FetchResult;
 import io.millrace.broker.replica.FollowerFetch;
 import io.millrace.broker.replica.LeaderState;
+import io.millrace.broker.replica.PartitionAssignment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +23,9 @@ final class SimulatedLeader {
     }
 
     /** A producer that wrote a record with acks=all and has not been acknowledged yet. */
-    record Producer(long offset, long record) {
-    }
+    record Producer(long offset, long record) {}
 
-    private record Parked(FetchPosition position, long highWatermark, long awaited, FetchCallback callback) {
-    }
+    private record Parked(FetchPosition position, long highWatermark, long awaited, FetchCallback callback) {}
 
     private final Replica replica;
     private final SimulatedCluster cluster;
@@ -37,6 +35,7 @@ final class SimulatedLeader {
     private final List<Producer> producers = new ArrayList<>();
     /** The offsets that followers have reported as on stable storage. */
     private final Map<Integer, Long> stable = new HashMap<>();
+
     private PartitionAssignment assigned;
 
     SimulatedLeader(Replica replica, PartitionAssignment assigned, long highWatermark) {
@@ -47,7 +46,14 @@ final class SimulatedLeader {
         if (cluster.defect != Defect.EPOCH_WITH_FIRST_RECORD) {
             log.lead(assigned.state().leaderEpoch());
         }
-        this.state = new LeaderState(replica.process.machine.id, withDefect(assigned), log.endOffset(), log.journaledEnd(), highWatermark, cluster.maxLagMs, now());
+        this.state = new LeaderState(
+                replica.process.machine.id,
+                withDefect(assigned),
+                log.endOffset(),
+                log.journaledEnd(),
+                highWatermark,
+                cluster.maxLagMs,
+                now());
         if (log.journaledEnd() < log.endOffset()) {
             replica.journal();
         }
@@ -60,7 +66,13 @@ final class SimulatedLeader {
     private PartitionAssignment withDefect(PartitionAssignment real) {
         return switch (cluster.defect) {
             case MIN_ISR_IGNORED -> new PartitionAssignment(real.topic(), real.index(), real.state(), real.nodes(), 1);
-            case ANY_NODE_EPOCH -> new PartitionAssignment(real.topic(), real.index(), real.state(), DefectInjection.withoutEpochs(real.nodes()), real.minIsr());
+            case ANY_NODE_EPOCH ->
+                new PartitionAssignment(
+                        real.topic(),
+                        real.index(),
+                        real.state(),
+                        DefectInjection.withoutEpochs(real.nodes()),
+                        real.minIsr());
             default -> real;
         };
     }
@@ -108,7 +120,12 @@ final class SimulatedLeader {
             producers.remove(producer);
             if (error == Errors.NONE) {
                 cluster.history(replica.partition).acknowledged(producer.offset - 1, producer.record);
-                cluster.trace(replica.process.machine.id, "acknowledges %d at %d in %d", producer.record, producer.offset - 1, replica.partition);
+                cluster.trace(
+                        replica.process.machine.id,
+                        "acknowledges %d at %d in %d",
+                        producer.record,
+                        producer.offset - 1,
+                        replica.partition);
             }
         });
     }
@@ -123,8 +140,10 @@ final class SimulatedLeader {
 
     /** Acknowledges records prematurely, for injected defects. */
     private void acknowledgeUpTo(long offset) {
-        producers.stream().filter(producer -> producer.offset <= offset)
-                .forEach(producer -> cluster.history(replica.partition).acknowledged(producer.offset - 1, producer.record));
+        producers.stream()
+                .filter(producer -> producer.offset <= offset)
+                .forEach(producer ->
+                        cluster.history(replica.partition).acknowledged(producer.offset - 1, producer.record));
     }
 
     /** @param callback null if the follower only reports its progress */
@@ -132,7 +151,8 @@ final class SimulatedLeader {
         if (position.leaderEpoch() != state.leaderEpoch()) {
             return;
         }
-        Optional<EpochEnd> diverging = position.lastEpoch() < 0 ? Optional.empty()
+        Optional<EpochEnd> diverging = position.lastEpoch() < 0
+                ? Optional.empty()
                 : EpochEnd.diverging(log.endOfEpoch(position.lastEpoch()), position.lastEpoch(), position.offset());
         if (diverging.isPresent()) {
             if (callback != null) {
@@ -145,12 +165,17 @@ final class SimulatedLeader {
         stable.merge(follower, journaled, Math::max);
         if (cluster.defect == Defect.PROPOSED_ISR_NOT_COUNTED && state.canAcknowledge()) {
             stable.put(replica.process.machine.id, log.journaledEnd());
-            acknowledgeUpTo(assigned.state().isr().stream().mapToLong(node -> stable.getOrDefault(node, 0L)).min().orElse(0));
+            acknowledgeUpTo(assigned.state().isr().stream()
+                    .mapToLong(node -> stable.getOrDefault(node, 0L))
+                    .min()
+                    .orElse(0));
         }
         if (callback != null) {
             // A follower that has caught up waits for new data. Others get a response at once.
             boolean hasAll = position.offset() == log.endOffset();
-            parked.put(follower, new Parked(position, hasAll ? state.highWatermark() : -1, hasAll ? state.awaited() : -1, callback));
+            parked.put(
+                    follower,
+                    new Parked(position, hasAll ? state.highWatermark() : -1, hasAll ? state.awaited() : -1, callback));
         }
         completeReady();
     }
@@ -161,7 +186,11 @@ final class SimulatedLeader {
 
     void tick() {
         state.proposeIsrChange(now()).ifPresent(request -> {
-            cluster.trace(replica.process.machine.id, "proposes ISR %s for partition %d", request.isr().keySet(), replica.partition);
+            cluster.trace(
+                    replica.process.machine.id,
+                    "proposes ISR %s for partition %d",
+                    request.isr().keySet(),
+                    replica.partition);
             replica.requestIsrChange(request);
         });
         if (cluster.random.nextInt(5) == 0) {
@@ -180,7 +209,9 @@ final class SimulatedLeader {
         }
         for (Map.Entry<Integer, Parked> entry : List.copyOf(parked.entrySet())) {
             Parked waiting = entry.getValue();
-            if (log.endOffset() > waiting.position.offset() || state.highWatermark() > waiting.highWatermark || state.awaited() > waiting.awaited) {
+            if (log.endOffset() > waiting.position.offset()
+                    || state.highWatermark() > waiting.highWatermark
+                    || state.awaited() > waiting.awaited) {
                 parked.remove(entry.getKey());
                 respond(waiting);
             }

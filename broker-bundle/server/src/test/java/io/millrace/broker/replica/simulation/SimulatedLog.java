@@ -192,8 +192,10 @@ final class SimulatedLog implements ReplicaLog {
     }
 
     ReplicaLogInfo describe(int leaderEpoch, boolean damaged) {
-        List<ReplicaLogInfo.Epoch> known = epochStarts.descendingMap().entrySet().stream().filter(start -> start.getValue() < end)
-                .map(start -> new ReplicaLogInfo.Epoch(start.getKey(), start.getValue())).toList();
+        List<ReplicaLogInfo.Epoch> known = epochStarts.descendingMap().entrySet().stream()
+                .filter(start -> start.getValue() < end)
+                .map(start -> new ReplicaLogInfo.Epoch(start.getKey(), start.getValue()))
+                .toList();
         return new ReplicaLogInfo(leaderEpoch, end, highWatermark, known, damaged, false);
     }
 }

@@ -20,8 +20,7 @@ final class SimulatedQuorum {
     private static final int NO_LEADER = -1;
     private static final long ELECTION_MS = 500;
 
-    private record Append(List<MetadataRecord> records, SimulatedController by, IntConsumer committed) {
-    }
+    private record Append(List<MetadataRecord> records, SimulatedController by, IntConsumer committed) {}
 
     private final SimulatedCluster cluster;
     private final List<ClusterImage> images = new ArrayList<>(List.of(ClusterImage.EMPTY));
@@ -77,7 +76,9 @@ final class SimulatedQuorum {
         }
         term++;
         leader = NO_LEADER;
-        List<Machine> candidates = cluster.machines.stream().filter(machine -> machine.isResponsive() && hasMajority(machine.id)).toList();
+        List<Machine> candidates = cluster.machines.stream()
+                .filter(machine -> machine.isResponsive() && hasMajority(machine.id))
+                .toList();
         if (!candidates.isEmpty()) {
             Machine next = candidates.get(cluster.random.nextInt(candidates.size()));
             leader = next.id;
@@ -95,7 +96,9 @@ final class SimulatedQuorum {
     private boolean hasMajority(int node) {
         int reachable = 0;
         for (Machine other : cluster.machines) {
-            if (other.isResponsive() && cluster.network.reaches(node, other.id) && cluster.network.reaches(other.id, node)) {
+            if (other.isResponsive()
+                    && cluster.network.reaches(node, other.id)
+                    && cluster.network.reaches(other.id, node)) {
                 reachable++;
             }
         }
@@ -141,7 +144,8 @@ final class SimulatedQuorum {
     private void recordHandovers(ClusterImage before, TopicImage topic) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
             PartitionState state = before.partition(topic, partition);
-            if (state.leaderEpoch() != latest().partition(topic, partition).leaderEpoch() && latest().nodes().isLive(state.leader())) {
+            if (state.leaderEpoch() != latest().partition(topic, partition).leaderEpoch()
+                    && latest().nodes().isLive(state.leader())) {
                 handedOver.add(List.of(partition, state.leaderEpoch()));
             }
         }
@@ -156,7 +160,8 @@ final class SimulatedQuorum {
         int index = index();
         for (Machine machine : cluster.machines) {
             if (leader != NO_LEADER && cluster.network.reaches(leader, machine.id)) {
-                cluster.scheduler.schedule(1 + cluster.random.nextInt(4), () -> machine.run(process -> process.apply(index)));
+                cluster.scheduler.schedule(
+                        1 + cluster.random.nextInt(4), () -> machine.run(process -> process.apply(index)));
             }
         }
     }

@@ -21,7 +21,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * @param nextOffset the offset after the last batch
  * @param maxTimestamp the largest timestamp of the records
  */
-public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOffset, long maxTimestamp, int leaderEpoch) {
+public record LeaderBatches(
+        MemoryRecords records, long baseOffset, long nextOffset, long maxTimestamp, int leaderEpoch) {
 
     /**
      * Splits fetched records where the leader epoch changes, and where they would not fit into one segment.
@@ -32,10 +33,11 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
      * @throws CorruptRecordException if a batch is corrupt
      * @throws InvalidRecordException if the first batch does not follow the log, which must be truncated first
      */
-    public static List<LeaderBatches> of(TopicPartition partition, MemoryRecords fetched, long end, int epoch, int maxBytes) {
+    public static List<LeaderBatches> of(
+            TopicPartition partition, MemoryRecords fetched, long end, int epoch, int maxBytes) {
         if (fetched.validBytes() != fetched.sizeInBytes()) {
-            throw new CorruptRecordException(partition + ": of " + fetched.sizeInBytes() + " bytes from the leader, only " + fetched.validBytes()
-                    + " are complete record batches");
+            throw new CorruptRecordException(partition + ": of " + fetched.sizeInBytes()
+                    + " bytes from the leader, only " + fetched.validBytes() + " are complete record batches");
         }
         List<LeaderBatches> all = new ArrayList<>(1);
         int from = 0;
@@ -45,16 +47,22 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
         int latest = epoch;
         for (MutableRecordBatch batch : fetched.batches()) {
             check(partition, batch, next, latest);
-            if (run != null && (batch.partitionLeaderEpoch() != latest || at - from + batch.sizeInBytes() > maxBytes
-                    || batch.lastOffset() - run.baseOffset > Integer.MAX_VALUE)) {
+            if (run != null
+                    && (batch.partitionLeaderEpoch() != latest
+                            || at - from + batch.sizeInBytes() > maxBytes
+                            || batch.lastOffset() - run.baseOffset > Integer.MAX_VALUE)) {
                 all.add(run.with(slice(fetched, from, at)));
                 run = null;
                 from = at;
             }
             next = batch.nextOffset();
             latest = batch.partitionLeaderEpoch();
-            run = new LeaderBatches(fetched, run == null ? batch.baseOffset() : run.baseOffset, next,
-                    run == null ? batch.maxTimestamp() : Math.max(run.maxTimestamp, batch.maxTimestamp()), latest);
+            run = new LeaderBatches(
+                    fetched,
+                    run == null ? batch.baseOffset() : run.baseOffset,
+                    next,
+                    run == null ? batch.maxTimestamp() : Math.max(run.maxTimestamp, batch.maxTimestamp()),
+                    latest);
             at += batch.sizeInBytes();
         }
         if (run != null) {
@@ -70,23 +78,27 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
      */
     public static OptionalLong startWithin(MemoryRecords fetched, long offset) {
         for (RecordBatch first : fetched.batches()) {
-            return first.baseOffset() < offset && first.lastOffset() >= offset ? OptionalLong.of(first.baseOffset()) : OptionalLong.empty();
+            return first.baseOffset() < offset && first.lastOffset() >= offset
+                    ? OptionalLong.of(first.baseOffset())
+                    : OptionalLong.empty();
         }
         return OptionalLong.empty();
     }
 
     private static void check(TopicPartition partition, RecordBatch batch, long next, int epoch) {
         if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
-            throw new InvalidRecordException(partition + ": the leader sent a batch with magic " + batch.magic() + "; its log must be in record format v2");
+            throw new InvalidRecordException(partition + ": the leader sent a batch with magic " + batch.magic()
+                    + "; its log must be in record format v2");
         }
         batch.ensureValid();
         if (batch.baseOffset() < next || batch.lastOffset() < batch.baseOffset()) {
-            throw new InvalidRecordException(partition + ": the leader sent offsets " + batch.baseOffset() + " to " + batch.lastOffset() + ", expected offsets from "
-                    + next + " on");
+            throw new InvalidRecordException(partition + ": the leader sent offsets " + batch.baseOffset() + " to "
+                    + batch.lastOffset() + ", expected offsets from " + next + " on");
         }
         if (batch.partitionLeaderEpoch() < epoch) {
-            throw new InvalidRecordException(partition + ": the leader sent offset " + batch.baseOffset() + " with leader epoch " + batch.partitionLeaderEpoch()
-                    + ", but this log already has epoch " + epoch + "; it must be truncated to the common prefix");
+            throw new InvalidRecordException(partition + ": the leader sent offset " + batch.baseOffset()
+                    + " with leader epoch " + batch.partitionLeaderEpoch() + ", but this log already has epoch " + epoch
+                    + "; it must be truncated to the common prefix");
         }
     }
 

@@ -35,7 +35,10 @@ public final class ReplicaRole {
 
         @Override
         public void await(long offset) {
-            throw new NotLeaderOrFollowerException("this node no longer leads the partition, so it is unknown whether records were committed before offset " + offset);
+            throw new NotLeaderOrFollowerException(
+                    "this node no longer leads the partition, so it is unknown whether records were committed before"
+                            + " offset "
+                            + offset);
         }
 
         @Override
@@ -65,7 +68,8 @@ public final class ReplicaRole {
      */
     public void checkLeaderEpoch(TopicPartition partition, int epoch) {
         if (epoch < minLeaderEpoch) {
-            throw new NotLeaderOrFollowerException(partition + ": leader epoch " + epoch + " is fenced; this node no longer leads in it");
+            throw new NotLeaderOrFollowerException(
+                    partition + ": leader epoch " + epoch + " is fenced; this node no longer leads in it");
         }
     }
 

@@ -33,7 +33,8 @@ class LargeBatchesTest {
         saturate();
         assertThat(batches.isForJournal(LARGE - 1, 0)).isTrue();
         assertThat(batches.isForJournal(LARGE, LargeBatches.MAX_PENDING_SYNCS)).isFalse();
-        assertThat(batches.isForJournal(LARGE, LargeBatches.MAX_PENDING_SYNCS + 1)).isTrue();
+        assertThat(batches.isForJournal(LARGE, LargeBatches.MAX_PENDING_SYNCS + 1))
+                .isTrue();
     }
 
     @Test
@@ -56,8 +57,13 @@ class LargeBatchesTest {
         for (int round = 0; round < 10_000; round++) {
             boolean isLarge = large < LargeBatches.SATURATED_ROUNDS - 1 && random.nextInt(4) > 0;
             large = isLarge ? large + 1 : 0;
-            batches.roundWritten(isLarge ? random.nextInt(LargeBatches.SATURATED_BYTES, 1 << 20) : random.nextInt(LargeBatches.SATURATED_BYTES));
-            assertThat(batches.isForJournal(random.nextInt(1 << 20), random.nextInt(20))).as("seed %d, round %d", seed, round).isTrue();
+            batches.roundWritten(
+                    isLarge
+                            ? random.nextInt(LargeBatches.SATURATED_BYTES, 1 << 20)
+                            : random.nextInt(LargeBatches.SATURATED_BYTES));
+            assertThat(batches.isForJournal(random.nextInt(1 << 20), random.nextInt(20)))
+                    .as("seed %d, round %d", seed, round)
+                    .isTrue();
         }
     }
 }

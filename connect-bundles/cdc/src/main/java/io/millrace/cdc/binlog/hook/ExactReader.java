@@ -35,8 +35,12 @@ final class ExactReader extends BinlogFieldReader {
             return value;
         }
         // Never a Timestamp: as the bound of a chunk, the driver would convert it to the session's zone.
-        return !mayBeShifted(time) ? time.toLocalDateTime()
-                : LocalDateTime.ofInstant(row.getTimestamp(index, GregorianCalendar.from(Instant.EPOCH.atZone(ZoneOffset.UTC))).toInstant(), ZoneOffset.UTC);
+        return !mayBeShifted(time)
+                ? time.toLocalDateTime()
+                : LocalDateTime.ofInstant(
+                        row.getTimestamp(index, GregorianCalendar.from(Instant.EPOCH.atZone(ZoneOffset.UTC)))
+                                .toInstant(),
+                        ZoneOffset.UTC);
     }
 
     private static boolean mayBeShifted(Timestamp time) {
@@ -44,7 +48,11 @@ final class ExactReader extends BinlogFieldReader {
         ZoneOffsetTransition last = ZoneId.systemDefault().getRules().previousTransition(instant.plusNanos(1));
         // If the driver prints a year above 9999, Debezium falls back to reading the value as an instant.
         int year = time.toLocalDateTime().getYear();
-        return year == 1582 || year > 9999 || last != null && last.isGap() && instant.isBefore(last.getInstant().plus(last.getDuration()));
+        return year == 1582
+                || year > 9999
+                || last != null
+                        && last.isGap()
+                        && instant.isBefore(last.getInstant().plus(last.getDuration()));
     }
 
     // Only the superclass's readField calls the following.

@@ -35,29 +35,46 @@ record ExactValues(ValueConverterProvider debezium, CaptureLink link) implements
         }
         // See SqlStatement.withInetAsText.
         if (type.equals("TINYTEXT") && (column.length() == 4 || column.length() == 16)) {
-            return value -> converter.convert(value instanceof byte[] bytes ? LogValues.inet(bytes, column.length()) : value);
+            return value ->
+                    converter.convert(value instanceof byte[] bytes ? LogValues.inet(bytes, column.length()) : value);
         }
         if ("latin1".equalsIgnoreCase(column.charsetName()) && type.matches(".*(CHAR|TEXT).*")) {
             return value -> converter.convert(value instanceof byte[] bytes ? LogValues.latin1(bytes) : value);
         }
         return switch (type) {
-            case "UUID" -> value -> value instanceof byte[] bytes ? LogValues.uuid(bytes) : value instanceof String ? value : converter.convert(value);
-            case "YEAR" -> value -> value instanceof Year year && year.getValue() == ZERO_YEAR || value instanceof Number number && number.intValue() == 0 ? Integer.valueOf(0)
-                    : converter.convert(value);
+            case "UUID" ->
+                value -> value instanceof byte[] bytes
+                        ? LogValues.uuid(bytes)
+                        : value instanceof String ? value : converter.convert(value);
+            case "YEAR" ->
+                value -> value instanceof Year year && year.getValue() == ZERO_YEAR
+                                || value instanceof Number number && number.intValue() == 0
+                        ? Integer.valueOf(0)
+                        : converter.convert(value);
             case "ENUM" -> {
                 List<String> members = members(column);
-                yield value -> converter.convert(value instanceof Integer index && index > 0 && index <= members.size() ? members.get(index - 1) : value);
+                yield value -> converter.convert(
+                        value instanceof Integer index && index > 0 && index <= members.size()
+                                ? members.get(index - 1)
+                                : value);
             }
             case "SET" -> {
                 List<String> members = members(column);
-                yield value -> converter.convert(value instanceof Long bits
-                        ? IntStream.range(0, members.size()).filter(i -> (bits >>> i & 1) != 0).mapToObj(members::get).collect(Collectors.joining(",")) : value);
+                yield value -> converter.convert(
+                        value instanceof Long bits
+                                ? IntStream.range(0, members.size())
+                                        .filter(i -> (bits >>> i & 1) != 0)
+                                        .mapToObj(members::get)
+                                        .collect(Collectors.joining(","))
+                                : value);
             }
             default -> converter;
         };
     }
 
     private static List<String> members(Column column) {
-        return column.enumValues() == null ? List.of() : column.enumValues().stream().map(LogValues::member).toList();
+        return column.enumValues() == null
+                ? List.of()
+                : column.enumValues().stream().map(LogValues::member).toList();
     }
 }

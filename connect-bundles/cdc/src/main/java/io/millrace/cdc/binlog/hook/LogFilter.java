@@ -56,7 +56,8 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 public final class LogFilter implements EventListener {
 
-    private static final Pattern XA = Pattern.compile("XA (START|END|COMMIT|ROLLBACK) (\\S+).*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    private static final Pattern XA =
+            Pattern.compile("XA (START|END|COMMIT|ROLLBACK) (\\S+).*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final int MARIADB_DDL = 32;
     private static final int MARIADB_PREPARED_XA = 64;
     private static final int IGNORABLE = 0x80;
@@ -74,12 +75,17 @@ public final class LogFilter implements EventListener {
     private final XaTransactions xa = new XaTransactions();
     /** The current transaction's captured tables, and the system-versioned ones among them, by binlog table id. */
     private final Map<Long, TableId> tables = new HashMap<>();
+
     private final Set<Long> versioned = new HashSet<>();
     private boolean ddl;
     private boolean topicsUnchecked;
 
     @SuppressWarnings("unchecked") // The dispatcher of a binlog connector has these types.
-    public LogFilter(EventDispatcher<?, ?> dispatcher, ChangeEventSourceCoordinator<?, ?> coordinator, BinlogStreamingChangeEventSource<?, ?> source, CommonConnectorConfig config) {
+    public LogFilter(
+            EventDispatcher<?, ?> dispatcher,
+            ChangeEventSourceCoordinator<?, ?> coordinator,
+            BinlogStreamingChangeEventSource<?, ?> source,
+            CommonConnectorConfig config) {
         this.dispatcher = (EventDispatcher<BinlogPartition, TableId>) dispatcher;
         this.source = source;
         this.config = (BinlogConnectorConfig) config;
@@ -87,8 +93,10 @@ public final class LogFilter implements EventListener {
         this.processor = coordinator.getSignalProcessor(null).orElseThrow();
         this.signals = processor.getSignalChannel(StreamSignals.class);
         this.link = SchemaHook.link(config);
-        this.schema = config.getBeanRegistry().lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
-        this.statements = new TableStatements(schema, this.config.getTableFilters().dataCollectionFilter(), link);
+        this.schema = config.getBeanRegistry()
+                .lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
+        this.statements =
+                new TableStatements(schema, this.config.getTableFilters().dataCollectionFilter(), link);
         try {
             if (dispatcher.getIncrementalSnapshotChangeEventSource() != null) {
                 ExactSelect.installIn(dispatcher.getIncrementalSnapshotChangeEventSource(), this.config);
@@ -134,7 +142,9 @@ public final class LogFilter implements EventListener {
     }
 
     private void handle(Event event, Consumer<Event> next) {
-        EventData data = event.getData() instanceof EventDeserializer.EventDataWrapper wrapper ? wrapper.getInternal() : event.getData();
+        EventData data = event.getData() instanceof EventDeserializer.EventDataWrapper wrapper
+                ? wrapper.getInternal()
+                : event.getData();
         switch (data) {
             case WriteRowsEventData rows -> rows(rows.getTableId(), event, next);
             case UpdateRowsEventData rows -> rows(rows.getTableId(), event, next);
@@ -156,7 +166,8 @@ public final class LogFilter implements EventListener {
             }
             case XAPrepareEventData prepare -> xa.prepare(prepare.isOnePhase());
             // Debezium decompresses the payload itself.
-            case TransactionPayloadEventData payload -> payload.getUncompressedEvents().forEach(inner -> handle(inner, _ -> { }));
+            case TransactionPayloadEventData payload ->
+                payload.getUncompressedEvents().forEach(inner -> handle(inner, _ -> {}));
             case null, default -> requireReadable(event.getHeader());
         }
     }
@@ -198,12 +209,16 @@ public final class LogFilter implements EventListener {
         EventType type = header.getEventType();
         boolean unknown = (type == null || type == EventType.UNKNOWN) && (header.getFlags() & IGNORABLE) == 0;
         if ((unknown || type == EventType.PARTIAL_UPDATE_ROWS_EVENT) && !tables.isEmpty()) {
-            throw new ConnectException("the binlog has changes of " + tables.values() + " that Debezium cannot read, because they were written with "
-                    + (unknown ? "log_bin_compress=ON" : "binlog_row_value_options=PARTIAL_JSON") + "; turn that off, then stop the connector, delete its offsets and resume it");
+            throw new ConnectException("the binlog has changes of " + tables.values()
+                    + " that Debezium cannot read, because they were written with "
+                    + (unknown ? "log_bin_compress=ON" : "binlog_row_value_options=PARTIAL_JSON")
+                    + "; turn that off, then stop the connector, delete its offsets and resume it");
         }
         if (unknown && ddl) {
-            link.warnings().add("the binlog has a compressed statement that Debezium cannot read; set log_bin_compress=OFF, and if a captured table was altered, stop the"
-                    + " connector, delete its offsets and resume it");
+            link.warnings()
+                    .add("the binlog has a compressed statement that Debezium cannot read; set"
+                            + " log_bin_compress=OFF, and if a captured table was altered, stop the connector,"
+                            + " delete its offsets and resume it");
         }
     }
 
@@ -228,18 +243,39 @@ public final class LogFilter implements EventListener {
             case "START" -> begin(true);
             case "END" -> xa.end(xid);
             case "COMMIT" -> xa.finish(xid);
-            default -> xa.finish(xid).ifPresentOrElse(changes -> changes.forEach(this::dispatch), () -> link.warnings().add("XA transaction " + xid + " was rolled back, but it was"
-                    + " prepared before this task started or is too large to undo; if it changed captured tables, downstream copies may still contain those changes"));
+            default ->
+                xa.finish(xid)
+                        .ifPresentOrElse(
+                                changes -> changes.forEach(this::dispatch),
+                                () -> link.warnings()
+                                        .add("XA transaction " + xid + " was rolled back, but it was prepared"
+                                                + " before this task started or is too large"
+                                                + " to undo; if it changed captured tables,"
+                                                + " downstream copies may still contain those"
+                                                + " changes"));
         }
     }
 
     private void dispatch(XaTransactions.Change change) {
-        Operation operation = change.before() == null ? Operation.CREATE : change.after() == null ? Operation.DELETE : Operation.UPDATE;
-        BinlogPartition partition = (BinlogPartition) config.getBeanRegistry().lookupByName(StandardBeanNames.OFFSETS, Offsets.class).getTheOnlyPartition();
+        Operation operation = change.before() == null
+                ? Operation.CREATE
+                : change.after() == null ? Operation.DELETE : Operation.UPDATE;
+        BinlogPartition partition = (BinlogPartition) config.getBeanRegistry()
+                .lookupByName(StandardBeanNames.OFFSETS, Offsets.class)
+                .getTheOnlyPartition();
         source.getOffsetContext().event(change.table(), Clock.system().currentTime());
         try {
-            dispatcher.dispatchDataChangeEvent(partition, change.table(),
-                    new BinlogChangeRecordEmitter<>(partition, source.getOffsetContext(), Clock.system(), operation, change.before(), change.after(), config));
+            dispatcher.dispatchDataChangeEvent(
+                    partition,
+                    change.table(),
+                    new BinlogChangeRecordEmitter<>(
+                            partition,
+                            source.getOffsetContext(),
+                            Clock.system(),
+                            operation,
+                            change.before(),
+                            change.after(),
+                            config));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConnectException("interrupted while undoing an XA transaction", e);
@@ -247,7 +283,9 @@ public final class LogFilter implements EventListener {
     }
 
     private void requestResends() {
-        if (link.resends().isEmpty() || signals.hasPending() || source.getOffsetContext().getIncrementalSnapshotContext().snapshotRunning()) {
+        if (link.resends().isEmpty()
+                || signals.hasPending()
+                || source.getOffsetContext().getIncrementalSnapshotContext().snapshotRunning()) {
             return;
         }
         for (SqlStatement.Name table : link.resends().request(System.nanoTime() / 1_000_000)) {
@@ -255,11 +293,21 @@ public final class LogFilter implements EventListener {
                 link.resends().remove(table);
             } else if (dispatcher.getIncrementalSnapshotChangeEventSource() == null) {
                 link.resends().remove(table);
-                link.warnings().add("ALTER TABLE has changed the rows of " + table + ", so downstream copies are outdated; an incremental snapshot needs gtid_mode=ON or signal.data.collection");
+                link.warnings()
+                        .add("ALTER TABLE has changed the rows of " + table
+                                + ", so downstream copies are outdated; an incremental snapshot needs"
+                                + " gtid_mode=ON or signal.data.collection");
             } else {
                 // Write every character as a regex escape, which needs no further quoting in JSON.
-                String pattern = table.toString().codePoints().mapToObj(c -> "\\\\x{" + Integer.toHexString(c) + "}").collect(Collectors.joining());
-                signals.send(new SignalRecord(UUID.randomUUID().toString(), "execute-snapshot", "{\"type\": \"incremental\", \"data-collections\": [\"" + pattern + "\"]}", Map.of()));
+                String pattern = table.toString()
+                        .codePoints()
+                        .mapToObj(c -> "\\\\x{" + Integer.toHexString(c) + "}")
+                        .collect(Collectors.joining());
+                signals.send(new SignalRecord(
+                        UUID.randomUUID().toString(),
+                        "execute-snapshot",
+                        "{\"type\": \"incremental\", \"data-collections\": [\"" + pattern + "\"]}",
+                        Map.of()));
             }
         }
     }

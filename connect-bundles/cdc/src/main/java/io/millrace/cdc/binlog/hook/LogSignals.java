@@ -26,7 +26,8 @@ import org.apache.kafka.connect.source.SourceTask;
 public final class LogSignals implements SignalActionProvider {
 
     /** Debezium before 3.4 does not expose its streaming source. */
-    private static final boolean EXPOSES_STREAMING_SOURCE = Stream.of(ChangeEventSourceCoordinator.class.getMethods()).anyMatch(method -> method.getName().equals("getStreamingSource"));
+    private static final boolean EXPOSES_STREAMING_SOURCE = Stream.of(ChangeEventSourceCoordinator.class.getMethods())
+            .anyMatch(method -> method.getName().equals("getStreamingSource"));
 
     /** Callable from any thread. {@code DebeziumPlugin} finds this method by name. */
     public static void send(SourceTask task, String id, String type, String data) {
@@ -38,13 +39,20 @@ public final class LogSignals implements SignalActionProvider {
     }
 
     @Override
-    public <P extends Partition> Map<String, SignalAction<P>> createActions(EventDispatcher<P, ? extends DataCollectionId> dispatcher, ChangeEventSourceCoordinator<P, ?> coordinator,
+    public <P extends Partition> Map<String, SignalAction<P>> createActions(
+            EventDispatcher<P, ? extends DataCollectionId> dispatcher,
+            ChangeEventSourceCoordinator<P, ?> coordinator,
             CommonConnectorConfig config) {
-        if (EXPOSES_STREAMING_SOURCE && coordinator.getStreamingSource().orElse(null) instanceof BinlogStreamingChangeEventSource<?, ?> source) {
+        if (EXPOSES_STREAMING_SOURCE
+                && coordinator.getStreamingSource().orElse(null)
+                        instanceof BinlogStreamingChangeEventSource<?, ?> source) {
             BinaryLogClient client = source.getBinaryLogClient();
             // An idle server sends a heartbeat at this interval, so signals and incremental snapshots need not wait.
             long intervalMs = Math.max(1, config.getSignalPollInterval().toMillis());
-            client.setHeartbeatInterval(client.getHeartbeatInterval() > 0 ? Math.min(intervalMs, client.getHeartbeatInterval()) : intervalMs);
+            client.setHeartbeatInterval(
+                    client.getHeartbeatInterval() > 0
+                            ? Math.min(intervalMs, client.getHeartbeatInterval())
+                            : intervalMs);
             LogFilter filter = new LogFilter(dispatcher, coordinator, source, config);
             client.registerLifecycleListener(new AbstractLifecycleListener() {
                 @Override
@@ -53,8 +61,10 @@ public final class LogSignals implements SignalActionProvider {
                 }
             });
         } else if (!EXPOSES_STREAMING_SOURCE) {
-            CaptureLink.of(config.getConfig().getString("name", "capture")).warnings().add("Debezium's plugin is older than 3.4, so XA rollbacks, system-versioned tables and rows"
-                    + " that ALTER TABLE changes are not handled; update it");
+            CaptureLink.of(config.getConfig().getString("name", "capture"))
+                    .warnings()
+                    .add("Debezium's plugin is older than 3.4, so XA rollbacks, system-versioned tables and rows"
+                            + " that ALTER TABLE changes are not handled; update it");
         }
         return Map.of();
     }

@@ -33,9 +33,11 @@ public final class ScanResults implements NotificationChannel {
                 case "SUCCEEDED", "EMPTY" -> link.resends().markRead(table);
                 case "NO_PRIMARY_KEY" -> {
                     link.resends().markRead(table);
-                    link.warnings().add("cannot take an incremental snapshot of " + table + ", because it has no primary key; downstream copies may be outdated");
+                    link.warnings()
+                            .add("cannot take an incremental snapshot of " + table
+                                    + ", because it has no primary key; downstream copies may be outdated");
                 }
-                default -> { }
+                default -> {}
             }
         }
     }

@@ -26,15 +26,25 @@ public final class SchemaHook implements PostProcessor, BeanRegistryAware {
 
     @Override
     public void injectBeanRegistry(BeanRegistry beans) {
-        RelationalDatabaseConnectorConfig config = beans.lookupByName(StandardBeanNames.CONNECTOR_CONFIG, RelationalDatabaseConnectorConfig.class);
-        RelationalDatabaseSchema schema = beans.lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
+        RelationalDatabaseConnectorConfig config =
+                beans.lookupByName(StandardBeanNames.CONNECTOR_CONFIG, RelationalDatabaseConnectorConfig.class);
+        RelationalDatabaseSchema schema =
+                beans.lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
         CaptureLink link = link(config);
         try {
             Object builder = Internals.SCHEMA_BUILDER.get(schema);
-            Internals.VALUE_CONVERTER_PROVIDER.set(builder, new ExactValues((ValueConverterProvider) Internals.VALUE_CONVERTER_PROVIDER.get(builder), link));
-            Internals.DDL_PARSER.set(schema, new TolerantParser((DdlParser) Internals.DDL_PARSER.get(schema), config.getTableFilters().dataCollectionFilter()).proxy());
+            Internals.VALUE_CONVERTER_PROVIDER.set(
+                    builder,
+                    new ExactValues((ValueConverterProvider) Internals.VALUE_CONVERTER_PROVIDER.get(builder), link));
+            Internals.DDL_PARSER.set(
+                    schema,
+                    new TolerantParser(
+                                    (DdlParser) Internals.DDL_PARSER.get(schema),
+                                    config.getTableFilters().dataCollectionFilter())
+                            .proxy());
             Object connection = Internals.TASK_CONNECTION.get(link.debeziumTask());
-            Internals.FIELD_READER.set(connection, new ExactReader((BinlogConnectorConfig) config, (BinlogFieldReader) Internals.FIELD_READER.get(connection)));
+            Internals.FIELD_READER.set(connection, new ExactReader((BinlogConnectorConfig) config, (BinlogFieldReader)
+                    Internals.FIELD_READER.get(connection)));
         } catch (ReflectiveOperationException | ClassCastException | IllegalArgumentException | LinkageError e) {
             link.warnings().add(Internals.unsupported("UUID, ENUM, YEAR and DATETIME values may be wrong", e));
         }

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 final class TableStatements {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableStatements.class);
-    private static final List<String> INTEGERS = List.of("TINYINT", "SMALLINT", "MEDIUMINT", "INT", "INTEGER", "BIGINT");
+    private static final List<String> INTEGERS =
+            List.of("TINYINT", "SMALLINT", "MEDIUMINT", "INT", "INTEGER", "BIGINT");
 
     private final RelationalDatabaseSchema schema;
     private final Tables.TableFilter captured;
@@ -44,7 +45,9 @@ final class TableStatements {
         if (link.takesSnapshot()) {
             captured(statement.tables()).filter(link.resends()::contains).forEach(link.resends()::add);
             captured(statement.filled()).forEach(link.resends()::add);
-            captured(statement.redefined()).filter(link.resends()::add).forEach(table -> before.put(table, definition(table)));
+            captured(statement.redefined())
+                    .filter(link.resends()::add)
+                    .forEach(table -> before.put(table, definition(table)));
         }
         apply.run();
         before.forEach((table, old) -> {
@@ -52,12 +55,20 @@ final class TableStatements {
                 link.resends().remove(table);
             }
         });
-        captured(statement.tables()).filter(link.resends()::contains).forEach(table -> LOG.info("taking an incremental snapshot of {}, because its definition has changed", table));
+        captured(statement.tables())
+                .filter(link.resends()::contains)
+                .forEach(table ->
+                        LOG.info("taking an incremental snapshot of {}, because its definition has changed", table));
     }
 
     /** Call before Debezium sees rows of a table that may be new. */
     void requireDistinctTopics() {
-        CaptureLink.requireDistinctTopics(link.settings(), schema.tableIds().stream().filter(captured::isIncluded).map(id -> new Name(id.catalog(), id.table())).toList());
+        CaptureLink.requireDistinctTopics(
+                link.settings(),
+                schema.tableIds().stream()
+                        .filter(captured::isIncluded)
+                        .map(id -> new Name(id.catalog(), id.table()))
+                        .toList());
     }
 
     private void warn(SqlStatement statement) {
@@ -65,11 +76,17 @@ final class TableStatements {
         if (statement.truncates() && !link.settings().containsKey("skipped.operations")) {
             captured(statement.tables()).forEach(table -> warnings.add(Warnings.skippedTruncate(table.toString())));
         }
-        captured(statement.emptied()).filter(table -> definition(table) != null)
-                .forEach(table -> warnings.add(Warnings.rowsRemain("table " + table + " or one of its partitions was dropped or replaced")));
+        captured(statement.emptied())
+                .filter(table -> definition(table) != null)
+                .forEach(table -> warnings.add(
+                        Warnings.rowsRemain("table " + table + " or one of its partitions was dropped or replaced")));
         if (statement.changesRows()) {
-            captured(statement.mentioned()).filter(table -> definition(table) != null).forEach(table -> warnings.add("changes that may affect " + table
-                    + " were logged as a statement and are lost; find the session that sets binlog_format to STATEMENT or MIXED, and take a new snapshot with millrace capture snapshot"));
+            captured(statement.mentioned())
+                    .filter(table -> definition(table) != null)
+                    .forEach(table -> warnings.add("changes that may affect " + table
+                            + " were logged as a statement and are lost; find the session that sets"
+                            + " binlog_format to STATEMENT or MIXED, and take a new snapshot with"
+                            + " millrace capture snapshot"));
         } else if (statement.cascades()) {
             captured(statement.tables()).forEach(table -> warnings.add(CaptureLink.cascadeWarning(table.toString())));
         }
@@ -85,17 +102,25 @@ final class TableStatements {
 
     /** Equal definitions prove nothing: after a restart, Debezium may know the new one already. */
     private static boolean keepsValues(Table before, Table after) {
-        return !before.equals(after) && after.columns().stream().allMatch(column -> {
-            Column old = before.columnWithName(column.name());
-            return old != null && old.name().equals(column.name()) && (column.isOptional() || !old.isOptional()) && widens(old, column);
-        });
+        return !before.equals(after)
+                && after.columns().stream().allMatch(column -> {
+                    Column old = before.columnWithName(column.name());
+                    return old != null
+                            && old.name().equals(column.name())
+                            && (column.isOptional() || !old.isOptional())
+                            && widens(old, column);
+                });
     }
 
     private static boolean widens(Column old, Column current) {
         if (INTEGERS.contains(old.typeName())) {
             return INTEGERS.indexOf(current.typeName()) >= INTEGERS.indexOf(old.typeName());
         }
-        return old.typeName().equals(current.typeName()) && old.scale().equals(current.scale()) && Objects.equals(old.charsetName(), current.charsetName())
-                && Objects.equals(old.enumValues(), current.enumValues()) && (old.length() == current.length() || old.length() < current.length() && old.typeName().startsWith("VAR"));
+        return old.typeName().equals(current.typeName())
+                && old.scale().equals(current.scale())
+                && Objects.equals(old.charsetName(), current.charsetName())
+                && Objects.equals(old.enumValues(), current.enumValues())
+                && (old.length() == current.length()
+                        || old.length() < current.length() && old.typeName().startsWith("VAR"));
     }
 }

@@ -61,15 +61,20 @@ final class TolerantParser implements InvocationHandler {
         for (SqlStatement.Name table : statement.tables()) {
             if (captured.isIncluded(SchemaHook.id(table))) {
                 // Throw the same type, so that schema.history.internal.skip.unparseable.ddl still applies.
-                ParsingException named = new ParsingException(null, "Debezium cannot parse a statement about the captured table " + table
-                        + "; remove the table from the tables setting, or update Debezium's plugin: " + sql.substring(0, Math.min(sql.length(), 300)).replaceAll("\\s+", " "));
+                ParsingException named = new ParsingException(
+                        null,
+                        "Debezium cannot parse a statement about the captured table " + table
+                                + "; remove the table from the tables setting, or update Debezium's plugin: "
+                                + sql.substring(0, Math.min(sql.length(), 300)).replaceAll("\\s+", " "));
                 named.addSuppressed(failure);
                 throw named;
             }
         }
         // If one of these is later renamed to a captured table, a missing definition is safer than an outdated one.
         statement.tables().forEach(table -> tables.removeTable(SchemaHook.id(table)));
-        LOG.info("skipped a statement that Debezium cannot parse; it affects only uncaptured tables: {}", statement.tables());
+        LOG.info(
+                "skipped a statement that Debezium cannot parse; it affects only uncaptured tables: {}",
+                statement.tables());
         return call(parse, "", tables);
     }
 

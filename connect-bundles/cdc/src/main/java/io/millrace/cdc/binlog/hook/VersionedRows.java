@@ -29,8 +29,10 @@ final class VersionedRows {
 
     static boolean describes(TableMapEventData map, int visibleColumns) {
         byte[] types = map.getColumnTypes();
-        return types.length == visibleColumns + HIDDEN && IntStream.range(visibleColumns, types.length)
-                .allMatch(i -> (types[i] & 0xff) == ColumnType.TIMESTAMP_V2.getCode() && map.getColumnMetadata()[i] == 6);
+        return types.length == visibleColumns + HIDDEN
+                && IntStream.range(visibleColumns, types.length)
+                        .allMatch(i -> (types[i] & 0xff) == ColumnType.TIMESTAMP_V2.getCode()
+                                && map.getColumnMetadata()[i] == 6);
     }
 
     /** The result must depend on the event alone, because Debezium's offset counts events and rows. */
@@ -39,9 +41,12 @@ final class VersionedRows {
             case WriteRowsEventData data -> data.setRows(current(data.getRows()));
             case DeleteRowsEventData data -> data.setRows(current(data.getRows()));
             case UpdateRowsEventData data -> {
-                return data.getRows().stream().filter(row -> isCurrent(row.getKey())).map(row -> ofUpdate(event, data, row)).toList();
+                return data.getRows().stream()
+                        .filter(row -> isCurrent(row.getKey()))
+                        .map(row -> ofUpdate(event, data, row))
+                        .toList();
             }
-            case null, default -> { }
+            case null, default -> {}
         }
         return List.of(event);
     }
@@ -71,12 +76,16 @@ final class VersionedRows {
     }
 
     private static List<Serializable[]> current(List<Serializable[]> rows) {
-        return rows.stream().filter(VersionedRows::isCurrent).map(VersionedRows::visible).toList();
+        return rows.stream()
+                .filter(VersionedRows::isCurrent)
+                .map(VersionedRows::visible)
+                .toList();
     }
 
     /** A current row ends at the maximum timestamp, which is in 2038 or, since MariaDB 11.5, in 2106. */
     private static boolean isCurrent(Serializable[] row) {
-        return row[row.length - 1] instanceof ZonedDateTime end && (end.toEpochSecond() == Integer.MAX_VALUE || end.toEpochSecond() == 0xffff_ffffL);
+        return row[row.length - 1] instanceof ZonedDateTime end
+                && (end.toEpochSecond() == Integer.MAX_VALUE || end.toEpochSecond() == 0xffff_ffffL);
     }
 
     private static Serializable[] visible(Serializable[] row) {

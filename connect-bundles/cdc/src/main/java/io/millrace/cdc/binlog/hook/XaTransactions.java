@@ -32,6 +32,7 @@ final class XaTransactions {
     private final Map<String, Prepared> prepared = new HashMap<>();
     /** The changes of the current XA transaction; null outside of one, or if it is too large. */
     private List<Change> open;
+
     private long openBytes;
     private long preparedBytes;
     private String id;
@@ -49,9 +50,10 @@ final class XaTransactions {
         openBytes += event.getHeader().getDataLength();
         switch (event.getData()) {
             case WriteRowsEventData data -> data.getRows().forEach(row -> open.add(new Change(table, null, row)));
-            case UpdateRowsEventData data -> data.getRows().forEach(row -> open.add(new Change(table, row.getKey(), row.getValue())));
+            case UpdateRowsEventData data ->
+                data.getRows().forEach(row -> open.add(new Change(table, row.getKey(), row.getValue())));
             case DeleteRowsEventData data -> data.getRows().forEach(row -> open.add(new Change(table, row, null)));
-            case null, default -> { }
+            case null, default -> {}
         }
         if (openBytes + preparedBytes > MAX_BYTES) {
             open = null;
@@ -77,6 +79,8 @@ final class XaTransactions {
             return Optional.empty();
         }
         preparedBytes -= found.bytes;
-        return Optional.of(found.changes.reversed().stream().map(change -> new Change(change.table, change.after, change.before)).toList());
+        return Optional.of(found.changes.reversed().stream()
+                .map(change -> new Change(change.table, change.after, change.before))
+                .toList());
     }
 }

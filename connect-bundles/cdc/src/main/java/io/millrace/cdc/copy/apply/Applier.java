@@ -37,6 +37,7 @@ public final class Applier implements AutoCloseable {
     private static final long MAINTAIN_NANOS = Duration.ofMillis(200).toNanos();
     /** The interval at which progress is saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
+
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param settled whether no job is running or needed */
@@ -81,7 +82,8 @@ public final class Applier implements AutoCloseable {
         store = new StateStore(target, settings.id());
         StateStore.State state = store.takeOver(owner);
         for (StateStore.StoredTable stored : store.tables()) {
-            tables.computeIfAbsent(stored.plan().source().id(), TableCopy::new).adopt(stored.plan(), stored.progress(), settings.rules());
+            tables.computeIfAbsent(stored.plan().source().id(), TableCopy::new)
+                    .adopt(stored.plan(), stored.progress(), settings.rules());
         }
         target.commit();
         phase = state.phase();
@@ -119,7 +121,9 @@ public final class Applier implements AutoCloseable {
             lastFrameNanos = System.nanoTime();
             apply(frame);
         }
-        if (phase == Phase.COPYING && cursor.betweenTransactions() && (!topic.hasBuffered() || System.nanoTime() - savedNanos > COMMIT_NANOS)) {
+        if (phase == Phase.COPYING
+                && cursor.betweenTransactions()
+                && (!topic.hasBuffered() || System.nanoTime() - savedNanos > COMMIT_NANOS)) {
             commit(false);
         }
     }
@@ -142,7 +146,9 @@ public final class Applier implements AutoCloseable {
                 pending.add(table);
                 table.apply(change, target);
             } else if (change.table().equals(Change.ALL_TABLES)) {
-                tables.values().stream().filter(each -> each.activity == null).forEach(each -> each.requestSnapshotUnlessAfter(change.position()));
+                tables.values().stream()
+                        .filter(each -> each.activity == null)
+                        .forEach(each -> each.requestSnapshotUnlessAfter(change.position()));
             }
         }
         cursor = cursor.after(frame, topic.offset());
@@ -154,8 +160,12 @@ public final class Applier implements AutoCloseable {
 
     private void restart(Cursor next) throws SQLException {
         if (cursor.generation() > 0) {
-            LOG.warn("copy {}: {}; taking a new snapshot of all tables", settings.id(),
-                    next.epoch() == cursor.epoch() ? "the topic no longer has changes that the target needs" : "the source's log could not be resumed");
+            LOG.warn(
+                    "copy {}: {}; taking a new snapshot of all tables",
+                    settings.id(),
+                    next.epoch() == cursor.epoch()
+                            ? "the topic no longer has changes that the target needs"
+                            : "the source's log could not be resumed");
         }
         cursor = next;
         for (TableCopy table : tables.values()) {
@@ -180,8 +190,15 @@ public final class Applier implements AutoCloseable {
 
     private void commit(boolean force) throws SQLException {
         flush();
-        List<TableCopy> changed = uncommitted || force ? tables.values().stream().filter(table -> table.progressChanged || table.planChanged).toList() : List.of();
-        if (!changed.isEmpty() || cursor.offset() < saved.offset() || cursor.generation() != saved.generation() || phase != Phase.COPYING
+        List<TableCopy> changed = uncommitted || force
+                ? tables.values().stream()
+                        .filter(table -> table.progressChanged || table.planChanged)
+                        .toList()
+                : List.of();
+        if (!changed.isEmpty()
+                || cursor.offset() < saved.offset()
+                || cursor.generation() != saved.generation()
+                || phase != Phase.COPYING
                 || (!cursor.equals(saved) && System.nanoTime() - savedNanos > IDLE_SAVE_NANOS)) {
             store.requireOwner(owner);
             store.save(new StateStore.State(phase, cursor));
@@ -204,7 +221,11 @@ public final class Applier implements AutoCloseable {
 
     private void maintain() throws SQLException {
         SchemaWatch.Catalog catalog = watch.catalog();
-        if (cursor.generation() == 0 || catalog == null || (System.nanoTime() - maintainedNanos < MAINTAIN_NANOS && requests.isEmpty() && !scheduler.hasResults())) {
+        if (cursor.generation() == 0
+                || catalog == null
+                || (System.nanoTime() - maintainedNanos < MAINTAIN_NANOS
+                        && requests.isEmpty()
+                        && !scheduler.hasResults())) {
             return;
         }
         maintainedNanos = System.nanoTime();
@@ -241,9 +262,15 @@ public final class Applier implements AutoCloseable {
     private void publish() {
         SchemaWatch.Catalog catalog = watch.catalog();
         List<TableStatus> statuses = tables.values().stream()
-                .map(table -> table.status(cursor.generation(), catalog == null ? 0 : catalog.estimatedRows().getOrDefault(table.id, 0L)))
-                .sorted(Comparator.comparing(status -> status.name().toString())).toList();
-        view = new View(statuses, scheduler.isAttached() && statuses.stream().allMatch(TableStatus::isSettled), scheduler.attachError());
+                .map(table -> table.status(
+                        cursor.generation(),
+                        catalog == null ? 0 : catalog.estimatedRows().getOrDefault(table.id, 0L)))
+                .sorted(Comparator.comparing(status -> status.name().toString()))
+                .toList();
+        view = new View(
+                statuses,
+                scheduler.isAttached() && statuses.stream().allMatch(TableStatus::isSettled),
+                scheduler.attachError());
     }
 
     private void hold() throws SQLException, InterruptedException {
@@ -258,7 +285,8 @@ public final class Applier implements AutoCloseable {
     private void stopAtBarrier() throws SQLException, InterruptedException {
         commit(true);
         Map<String, Barrier.Table> state = new LinkedHashMap<>();
-        tables.forEach((id, table) -> state.put(id, new Barrier.Table(table, table.plan, table.status(cursor.generation(), 0), table.resets.get())));
+        tables.forEach((id, table) -> state.put(
+                id, new Barrier.Table(table, table.plan, table.status(cursor.generation(), 0), table.resets.get())));
         barrier.reached.complete(state);
         if (Barrier.await(barrier.released)) {
             watchThread.interrupt();
@@ -344,19 +372,34 @@ public final class Applier implements AutoCloseable {
     }
 
     public List<Map<String, Object>> tables() {
-        return view.tables().stream().map(table -> table.toJson(phase != Phase.COPYING)).toList();
+        return view.tables().stream()
+                .map(table -> table.toJson(phase != Phase.COPYING))
+                .toList();
     }
 
     /** Returns the problems that affect the copy as a whole. */
     public List<String> problems() {
-        boolean stalled = lag().compareTo(STALL_TIMEOUT) > 0 && System.nanoTime() - lastFrameNanos > STALL_TIMEOUT.toNanos();
-        return phase != Phase.COPYING ? List.of() : Stream.of(watch.error(), view.attachError(), stalled ? "no progress for " + lag().toSeconds()
-                + " s although the source has changed; check both servers for locks and long transactions" : null).filter(Objects::nonNull).toList();
+        boolean stalled =
+                lag().compareTo(STALL_TIMEOUT) > 0 && System.nanoTime() - lastFrameNanos > STALL_TIMEOUT.toNanos();
+        return phase != Phase.COPYING
+                ? List.of()
+                : Stream.of(
+                                watch.error(),
+                                view.attachError(),
+                                stalled
+                                        ? "no progress for " + lag().toSeconds()
+                                                + " s although the source has changed; check both servers for locks"
+                                                + " and long transactions"
+                                        : null)
+                        .filter(Objects::nonNull)
+                        .toList();
     }
 
     /** Returns the number of tables that have failed or have rejected rows. */
     public long incompleteTables() {
-        return phase != Phase.COPYING ? 0 : view.tables().stream().filter(table -> table.error() != null).count();
+        return phase != Phase.COPYING
+                ? 0
+                : view.tables().stream().filter(table -> table.error() != null).count();
     }
 
     @Override

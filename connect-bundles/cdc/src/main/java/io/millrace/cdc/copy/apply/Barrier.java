@@ -14,6 +14,7 @@ final class Barrier {
 
     /** The applier has committed and waits for {@link #position}. */
     final CompletableFuture<Void> held = new CompletableFuture<>();
+
     final CompletableFuture<Long> position = new CompletableFuture<>();
     /** The target has exactly the transactions before the position, and the applier waits for {@link #released}. */
     final CompletableFuture<Map<String, Table>> reached = new CompletableFuture<>();

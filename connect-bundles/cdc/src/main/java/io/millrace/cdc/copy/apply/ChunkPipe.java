@@ -24,7 +24,8 @@ final class ChunkPipe implements AutoCloseable {
 
     private final int chunkBytes;
     private final Writer writer;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("copy-chunks").daemon().factory());
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("copy-chunks").daemon().factory());
     private Future<?> writing = CompletableFuture.completedFuture(null);
     private List<byte[]> chunk = new ArrayList<>();
     private long bytes;
@@ -58,7 +59,9 @@ final class ChunkPipe implements AutoCloseable {
         try {
             writing.get();
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof SQLException cause ? cause : new SQLException(Sql.reason(e.getCause()), e.getCause());
+            throw e.getCause() instanceof SQLException cause
+                    ? cause
+                    : new SQLException(Sql.reason(e.getCause()), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLException("the copy is stopping", "08003", e);

@@ -10,4 +10,11 @@ import io.millrace.cdc.copy.plan.Rules;
  * @param keepDropped whether the data of dropped tables and columns is archived in the target
  * @param replace     whether a target table that the copy did not create may be replaced
  */
-public record CopySettings(String id, Database source, Database target, Rules rules, boolean keepDropped, boolean replace, int snapshotThreads) {}
+public record CopySettings(
+        String id,
+        Database source,
+        Database target,
+        Rules rules,
+        boolean keepDropped,
+        boolean replace,
+        int snapshotThreads) {}

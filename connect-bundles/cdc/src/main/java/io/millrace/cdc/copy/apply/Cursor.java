@@ -20,7 +20,9 @@ record Cursor(long generation, long epoch, long offset, long sequence, long reac
     }
 
     Cursor after(Frame frame, long nextOffset) {
-        long last = frame.changes().isEmpty() ? lastChange : Math.max(lastChange, frame.changes().getLast().position());
+        long last = frame.changes().isEmpty()
+                ? lastChange
+                : Math.max(lastChange, frame.changes().getLast().position());
         return new Cursor(generation, epoch, nextOffset, frame.sequence(), Math.max(reached, frame.reached()), last);
     }
 

@@ -30,7 +30,8 @@ public final class Cutover {
 
     /** @return the verification's result, if there was one, with {@code cut_over} and {@code warnings} */
     public Map<String, Object> run() throws SQLException, InterruptedException {
-        Map<String, Object> result = new LinkedHashMap<>(Map.of("equal", true, "tables", List.of(), "warnings", List.of()));
+        Map<String, Object> result =
+                new LinkedHashMap<>(Map.of("equal", true, "tables", List.of(), "warnings", List.of()));
         if (applier.phase() == StateStore.Phase.COPYING) {
             Verification verification = new Verification(applier);
             result = verification.run(false);
@@ -47,16 +48,25 @@ public final class Cutover {
 
     private void stopIfUnchanged(Map<String, Barrier.Table> verified) throws SQLException, InterruptedException {
         Barrier barrier = applier.requestBarrier();
-        try (Source source = settings.source().openSource(settings.id(), applier.connections()); Target target = settings.target().openTarget(applier.connections())) {
+        try (Source source = settings.source().openSource(settings.id(), applier.connections());
+                Target target = settings.target().openTarget(applier.connections())) {
             // If the user cannot read a sequence, fail now and not after the point of no return.
             source.counters();
             Snapshot snapshot = Verification.snapshotAt(barrier, source);
             Map<String, Barrier.Table> now = Barrier.await(barrier.reached);
-            Map<String, Planner.Choice> choices = new Planner(source.engine(), target.engine(), settings.rules()).choose(snapshot.tables());
-            List<String> written = choices.values().stream().filter(choice -> !isUnchanged(verified.get(choice.table().id()), now.get(choice.table().id()), choice.plan()))
-                    .map(choice -> choice.table().name().toString()).limit(10).toList();
+            Map<String, Planner.Choice> choices =
+                    new Planner(source.engine(), target.engine(), settings.rules()).choose(snapshot.tables());
+            List<String> written = choices.values().stream()
+                    .filter(choice -> !isUnchanged(
+                            verified.get(choice.table().id()),
+                            now.get(choice.table().id()),
+                            choice.plan()))
+                    .map(choice -> choice.table().name().toString())
+                    .limit(10)
+                    .toList();
             if (!written.isEmpty() || !choices.keySet().equals(now.keySet())) {
-                throw new SQLException("the source is still being written" + (written.isEmpty() ? "" : " (" + String.join(", ", written) + ")")
+                throw new SQLException("the source is still being written"
+                        + (written.isEmpty() ? "" : " (" + String.join(", ", written) + ")")
                         + "; stop its writers and run cutover again. The copy continues");
             }
             barrier.released.complete(true);
@@ -67,19 +77,35 @@ public final class Cutover {
     }
 
     private static boolean isUnchanged(Barrier.Table before, Barrier.Table now, TablePlan wanted) {
-        return before != null && now != null && now.status().state() == TableStatus.State.STREAMING && before.resets() == now.resets()
-                && before.status().changes() == now.status().changes() && Verification.isCurrent(now.plan(), wanted);
+        return before != null
+                && now != null
+                && now.status().state() == TableStatus.State.STREAMING
+                && before.resets() == now.resets()
+                && before.status().changes() == now.status().changes()
+                && Verification.isCurrent(now.plan(), wanted);
     }
 
     private List<String> complete() throws SQLException {
-        try (Source source = settings.source().openSource(settings.id(), applier.connections()); Target target = settings.target().openTarget(applier.connections())) {
+        try (Source source = settings.source().openSource(settings.id(), applier.connections());
+                Target target = settings.target().openTarget(applier.connections())) {
             Map<String, TargetTable> tables = new LinkedHashMap<>();
-            new StateStore(target, settings.id()).tables().forEach(stored -> tables.put(stored.plan().source().id(), stored.plan().target()));
+            new StateStore(target, settings.id())
+                    .tables()
+                    .forEach(stored -> tables.put(
+                            stored.plan().source().id(), stored.plan().target()));
             for (Counter counter : source.counters()) {
                 TargetTable owner = tables.get(counter.tableId());
-                boolean owned = owner != null && owner.columns().stream().anyMatch(column -> column.name().equals(counter.column()));
-                boolean used = !counter.sequence().isEmpty() && tables.values().stream().anyMatch(table -> table.dependencies().contains(counter.sequence().getLast()));
-                if (owned || used || (counter.tableId() == null && settings.rules().tables().isEmpty())) {
+                boolean owned = owner != null
+                        && owner.columns().stream()
+                                .anyMatch(column -> column.name().equals(counter.column()));
+                boolean used = !counter.sequence().isEmpty()
+                        && tables.values().stream()
+                                .anyMatch(table -> table.dependencies()
+                                        .contains(counter.sequence().getLast()));
+                if (owned
+                        || used
+                        || (counter.tableId() == null
+                                && settings.rules().tables().isEmpty())) {
                     target.setCounter(counter, owned ? owner : null);
                 }
             }
@@ -87,7 +113,8 @@ public final class Cutover {
             List<String> warnings = new ArrayList<>();
             for (TargetTable table : tables.values()) {
                 target.undoAll(table.foreignKeys());
-                target.runAll(table.foreignKeys()).forEach(warning -> warnings.add("table " + table.name() + ": " + warning));
+                target.runAll(table.foreignKeys())
+                        .forEach(warning -> warnings.add("table " + table.name() + ": " + warning));
                 target.commit();
             }
             applier.finish(target);

@@ -26,7 +26,8 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
     public static Preflight of(CopySettings settings) {
         Preflight found = new Preflight(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         String side = "source " + settings.source().displayUrl();
-        try (Connections connections = new Connections(); Source source = settings.source().openSource(settings.id(), connections)) {
+        try (Connections connections = new Connections();
+                Source source = settings.source().openSource(settings.id(), connections)) {
             List<SourceTable> all = source.tables();
             side = "target " + settings.target().displayUrl();
             try (Target target = settings.target().openTarget(connections)) {
@@ -44,18 +45,26 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
             problems.add("source and target are the same database");
             return;
         }
-        Map<String, Planner.Choice> choices = new Planner(source.engine(), target.engine(), settings.rules()).choose(all);
-        choices.values().stream().filter(choice -> choice.plan() != null)
-                .forEach(choice -> tables.add(Map.of("table", choice.table().name().toString(), "target", choice.plan().target().name().toString())));
+        Map<String, Planner.Choice> choices =
+                new Planner(source.engine(), target.engine(), settings.rules()).choose(all);
+        choices.values().stream()
+                .filter(choice -> choice.plan() != null)
+                .forEach(choice -> tables.add(Map.of(
+                        "table",
+                        choice.table().name().toString(),
+                        "target",
+                        choice.plan().target().name().toString())));
         StateStore store = new StateStore(target, settings.id());
         if (store.exists()) {
             // Only the settings of a running copy are changing. Its status reports problems with tables.
             List<Rules.ColumnRule> rules = settings.rules().columns();
-            problems.addAll(new Rules(List.of(), List.of(), Map.of(), rules, false).unmatched(all.stream().map(SourceTable::name).toList()));
+            problems.addAll(new Rules(List.of(), List.of(), Map.of(), rules, false)
+                    .unmatched(all.stream().map(SourceTable::name).toList()));
             return;
         }
         source.problems().forEach(problem -> problems.add("source: " + problem));
-        problems.addAll(settings.rules().unmatched(all.stream().map(SourceTable::name).toList()));
+        problems.addAll(
+                settings.rules().unmatched(all.stream().map(SourceTable::name).toList()));
         source.omissions().forEach(omission -> warnings.add("not copied: " + omission));
         try {
             target.dryRunStateTables();
@@ -72,9 +81,11 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
             TargetTable table = choice.plan().target();
             try {
                 if (target.exists(table.name()) && !settings.replace()) {
-                    problems.add(prefix + "the target already has a table " + table.name() + "; drop it, rename or exclude the table, or set replace=true");
+                    problems.add(prefix + "the target already has a table " + table.name()
+                            + "; drop it, rename or exclude the table, or set replace=true");
                 }
-                Stream.concat(table.warnings().stream(), target.dryRun(table).stream()).forEach(warning -> warnings.add(prefix + warning));
+                Stream.concat(table.warnings().stream(), target.dryRun(table).stream())
+                        .forEach(warning -> warnings.add(prefix + warning));
             } catch (SQLException e) {
                 if (Sql.isTransient(e)) {
                     throw e;

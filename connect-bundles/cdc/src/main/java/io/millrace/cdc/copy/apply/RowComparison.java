@@ -29,7 +29,14 @@ final class RowComparison {
     }
 
     /** @param complete false if there are more differences than were counted */
-    record Result(long sourceRows, long targetRows, long missing, long extra, long different, boolean complete, List<String> examples) {
+    record Result(
+            long sourceRows,
+            long targetRows,
+            long missing,
+            long extra,
+            long different,
+            boolean complete,
+            List<String> examples) {
 
         boolean equal() {
             return complete && missing + extra + different == 0;
@@ -90,14 +97,18 @@ final class RowComparison {
             byte[] row = comparable.apply(line);
             RowDigest digest = digest(row);
             if (buckets.get(digest.bucket())) {
-                surplus.merge(digest, new Surplus(key.apply(row), sign), (old, _) -> old.count() + sign == 0 ? null : new Surplus(old.key(), old.count() + sign));
+                surplus.merge(
+                        digest,
+                        new Surplus(key.apply(row), sign),
+                        (old, _) -> old.count() + sign == 0 ? null : new Surplus(old.key(), old.count() + sign));
             }
         });
     }
 
     private static Result result(long sourceRows, long targetRows, Collection<Surplus> surplus, boolean complete) {
         Map<String, long[]> byKey = new LinkedHashMap<>();
-        surplus.forEach(row -> byKey.computeIfAbsent(row.key(), _ -> new long[2])[row.count() > 0 ? 0 : 1] += Math.abs(row.count()));
+        surplus.forEach(row ->
+                byKey.computeIfAbsent(row.key(), _ -> new long[2])[row.count() > 0 ? 0 : 1] += Math.abs(row.count()));
         long missing = 0;
         long extra = 0;
         long different = 0;
@@ -109,7 +120,10 @@ final class RowComparison {
             missing += only[0] - both;
             extra += only[1] - both;
             if (examples.size() < EXAMPLES) {
-                examples.add(entry.getKey() + (both > 0 || !complete ? " differs" : only[0] > 0 ? " is missing in the target" : " is only in the target"));
+                examples.add(entry.getKey()
+                        + (both > 0 || !complete
+                                ? " differs"
+                                : only[0] > 0 ? " is missing in the target" : " is only in the target"));
             }
         }
         return new Result(sourceRows, targetRows, missing, extra, different, complete, examples);

@@ -47,7 +47,9 @@ final class Scheduler implements AutoCloseable {
         this.settings = settings;
         this.tables = tables;
         this.jobs = jobs;
-        this.threads = Executors.newFixedThreadPool(settings.snapshotThreads(), Thread.ofPlatform().name("copy-snapshot-", 0).daemon().factory());
+        this.threads = Executors.newFixedThreadPool(
+                settings.snapshotThreads(),
+                Thread.ofPlatform().name("copy-snapshot-", 0).daemon().factory());
     }
 
     /** Applies the results of finished jobs. Their tables then have a {@link TableCopy#resume} and no activity. */
@@ -67,7 +69,8 @@ final class Scheduler implements AutoCloseable {
         latest.choices().keySet().forEach(id -> tables.computeIfAbsent(id, TableCopy::new));
         for (TableCopy table : tables.values()) {
             Planner.Choice choice = latest.choices().get(table.id);
-            if (latest.position() >= table.plannedAt && (table.chosenAt == 0 || !Objects.equals(choice, table.choice))) {
+            if (latest.position() >= table.plannedAt
+                    && (table.chosenAt == 0 || !Objects.equals(choice, table.choice))) {
                 table.choice = choice;
                 table.chosenAt = latest.position();
                 table.clearError();
@@ -77,7 +80,10 @@ final class Scheduler implements AutoCloseable {
         // A new table may need the table name or index names of one that is being removed.
         boolean removing = tables.values().stream().anyMatch(table -> isObsolete(table) && table.error == null);
         for (TableCopy table : tables.values()) {
-            if (!attaching && table.mayStartJob() && latest.position() >= table.plannedAt && (table.plan != null || !removing)) {
+            if (!attaching
+                    && table.mayStartJob()
+                    && latest.position() >= table.plannedAt
+                    && (table.plan != null || !removing)) {
                 plan(table, cursor);
             }
         }
@@ -85,7 +91,14 @@ final class Scheduler implements AutoCloseable {
     }
 
     private static boolean isObsolete(TableCopy table) {
-        return table.plan != null && (table.choice == null || (table.choice.plan() != null && !table.choice.plan().target().name().equals(table.plan.target().name())));
+        return table.plan != null
+                && (table.choice == null
+                        || (table.choice.plan() != null
+                                && !table.choice
+                                        .plan()
+                                        .target()
+                                        .name()
+                                        .equals(table.plan.target().name())));
     }
 
     private void plan(TableCopy table, Cursor cursor) {
@@ -100,7 +113,9 @@ final class Scheduler implements AutoCloseable {
             return;
         } else if (isObsolete(table)) {
             remove(table, next);
-        } else if (!streaming || table.plan.needsSnapshotFor(next) || (table.progress().rejected() > 0 && !table.plan.target().equals(next.target()))) {
+        } else if (!streaming
+                || table.plan.needsSnapshotFor(next)
+                || (table.progress().rejected() > 0 && !table.plan.target().equals(next.target()))) {
             snapshot(table);
         } else if (table.plan.target().equals(next.target())) {
             table.plan = next;
@@ -123,18 +138,24 @@ final class Scheduler implements AutoCloseable {
         long next = catalog.position() + 1;
         submit(table, TableStatus.State.WAITING, () -> {
             Optional<StoredTable> loaded = jobs.snapshot(table, seen);
-            return () -> loaded.ifPresentOrElse(stored -> {
-                table.adopt(stored.plan(), stored.progress(), settings.rules());
-                table.choice = new Planner.Choice(stored.plan().source(), stored.plan(), null);
-                table.plannedAt = stored.progress().position();
-            }, () -> table.plannedAt = next);
+            return () -> loaded.ifPresentOrElse(
+                    stored -> {
+                        table.adopt(stored.plan(), stored.progress(), settings.rules());
+                        table.choice = new Planner.Choice(stored.plan().source(), stored.plan(), null);
+                        table.plannedAt = stored.progress().position();
+                    },
+                    () -> table.plannedAt = next);
         });
     }
 
     private void remove(TableCopy table, TablePlan next) {
         TablePlan plan = table.plan;
-        TableJobs.Disposal disposal = next != null && plan.columnsDroppedBy(next).isEmpty() ? TableJobs.Disposal.DROP
-                : next == null && plan.source().name().equals(catalog.names().get(table.id)) ? TableJobs.Disposal.LEAVE : TableJobs.Disposal.ARCHIVE_AND_DROP;
+        TableJobs.Disposal disposal = next != null
+                        && plan.columnsDroppedBy(next).isEmpty()
+                ? TableJobs.Disposal.DROP
+                : next == null && plan.source().name().equals(catalog.names().get(table.id))
+                        ? TableJobs.Disposal.LEAVE
+                        : TableJobs.Disposal.ARCHIVE_AND_DROP;
         table.requestSnapshot();
         table.resets.incrementAndGet();
         submit(table, TableStatus.State.ALTERING, () -> {
@@ -167,12 +188,18 @@ final class Scheduler implements AutoCloseable {
 
     /** Waits for all jobs, because a partition must have its parent's columns and indexes. */
     private void planAttach(Cursor cursor) {
-        if (!attachNeeded || attaching || System.nanoTime() - attachAtNanos < 0
-                || tables.values().stream().anyMatch(table -> !table.status(cursor.generation(), 0).isSettled())) {
+        if (!attachNeeded
+                || attaching
+                || System.nanoTime() - attachAtNanos < 0
+                || tables.values().stream()
+                        .anyMatch(table -> !table.status(cursor.generation(), 0).isSettled())) {
             return;
         }
         attachNeeded = false;
-        List<TargetTable> ready = tables.values().stream().filter(table -> table.hasSnapshot(cursor.generation())).map(table -> table.plan.target()).toList();
+        List<TargetTable> ready = tables.values().stream()
+                .filter(table -> table.hasSnapshot(cursor.generation()))
+                .map(table -> table.plan.target())
+                .toList();
         attaching = ready.stream().anyMatch(table -> !table.lineage().parents().isEmpty());
         attachError = attaching ? attachError : null;
         if (attaching) {

@@ -26,13 +26,18 @@ final class SchemaWatch implements Runnable {
     private static final int PAUSE_PER_READ = 10;
     /** Failures that are not reported yet, because a read fails once when it races with a schema change. */
     private static final int QUIET_FAILURES = 2;
+
     private static final int MAX_SAMPLES = 10_000;
 
     /**
      * @param position the catalog is at least as new as this
      * @param names    of all tables by id, selected or not
      */
-    record Catalog(long position, Map<String, Planner.Choice> choices, Map<String, TableName> names, Map<String, Long> estimatedRows) {}
+    record Catalog(
+            long position,
+            Map<String, Planner.Choice> choices,
+            Map<String, TableName> names,
+            Map<String, Long> estimatedRows) {}
 
     private record Sample(long position, long nanos) {}
 
@@ -71,7 +76,11 @@ final class SchemaWatch implements Runnable {
                 read(source);
                 failures = 0;
                 error = null;
-                Thread.sleep(Math.clamp(PAUSE_PER_READ * Duration.ofNanos(System.nanoTime() - start).toMillis(), INTERVAL_MS, 10 * INTERVAL_MS));
+                Thread.sleep(Math.clamp(
+                        PAUSE_PER_READ
+                                * Duration.ofNanos(System.nanoTime() - start).toMillis(),
+                        INTERVAL_MS,
+                        10 * INTERVAL_MS));
             }
         } catch (SQLException | RuntimeException | LinkageError e) {
             error = ++failures > QUIET_FAILURES ? "cannot read the source's catalog: " + Sql.reason(e) : null;
@@ -87,16 +96,23 @@ final class SchemaWatch implements Runnable {
             return;
         }
         List<SourceTable> tables = source.tables();
-        Map<String, Planner.Choice> choices = new Planner(source.engine(), targetEngine, settings.rules()).choose(tables);
+        Map<String, Planner.Choice> choices =
+                new Planner(source.engine(), targetEngine, settings.rules()).choose(tables);
         for (SourceTable table : tables) {
             // PostgreSQL rejects updates of a published table that has lost its key.
-            if (table.storage().publication() != 0 && (!choices.containsKey(table.id()) || choices.get(table.id()).problem() != null)) {
+            if (table.storage().publication() != 0
+                    && (!choices.containsKey(table.id())
+                            || choices.get(table.id()).problem() != null)) {
                 source.publish(table.id(), false);
             } else if (table.storage().publication() != 0 && table.key().isEmpty()) {
                 source.publish(table.id(), true);
             }
         }
-        catalog = new Catalog(position, choices, tables.stream().collect(Collectors.toMap(SourceTable::id, SourceTable::name)), source.estimatedRows());
+        catalog = new Catalog(
+                position,
+                choices,
+                tables.stream().collect(Collectors.toMap(SourceTable::id, SourceTable::name)),
+                source.estimatedRows());
         version = current;
     }
 
@@ -104,7 +120,8 @@ final class SchemaWatch implements Runnable {
         if (!samples.isEmpty() && position < samples.getLast().position()) {
             samples.clear();
         }
-        if (samples.size() < MAX_SAMPLES && (samples.isEmpty() || position > samples.getLast().position())) {
+        if (samples.size() < MAX_SAMPLES
+                && (samples.isEmpty() || position > samples.getLast().position())) {
             samples.add(new Sample(position, System.nanoTime()));
         }
     }
@@ -114,7 +131,9 @@ final class SchemaWatch implements Runnable {
         while (!samples.isEmpty() && samples.getFirst().position() <= reached) {
             samples.removeFirst();
         }
-        return samples.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - samples.getFirst().nanos());
+        return samples.isEmpty()
+                ? Duration.ZERO
+                : Duration.ofNanos(System.nanoTime() - samples.getFirst().nanos());
     }
 
     /** @return null before the first read */

@@ -16,7 +16,11 @@ public final class StateStore {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** After {@code COPYING} no change is applied any more. */
-    public enum Phase { COPYING, CUTTING_OVER, FINISHED }
+    public enum Phase {
+        COPYING,
+        CUTTING_OVER,
+        FINISHED
+    }
 
     record State(Phase phase, Cursor cursor) {}
 
@@ -37,13 +41,18 @@ public final class StateStore {
     }
 
     private void createTables() throws SQLException {
-        target.createStateTable(target.stateTable("copies"), "id varchar(64) PRIMARY KEY, owner varchar(36) NOT NULL, state LONGTEXT NOT NULL");
-        target.createStateTable(target.stateTable("tables"),
-                "copy_id varchar(64), table_id varchar(64), plan LONGTEXT NOT NULL, progress LONGTEXT NOT NULL, PRIMARY KEY (copy_id, table_id)");
+        target.createStateTable(
+                target.stateTable("copies"),
+                "id varchar(64) PRIMARY KEY, owner varchar(36) NOT NULL, state LONGTEXT NOT NULL");
+        target.createStateTable(
+                target.stateTable("tables"),
+                "copy_id varchar(64), table_id varchar(64), plan LONGTEXT NOT NULL, progress LONGTEXT NOT NULL,"
+                        + " PRIMARY KEY (copy_id, table_id)");
     }
 
     public boolean exists() throws SQLException {
-        return target.exists(target.stateTable("copies")) && sql.text("SELECT 1 FROM " + copies + " WHERE id = ?", copyId) != null;
+        return target.exists(target.stateTable("copies"))
+                && sql.text("SELECT 1 FROM " + copies + " WHERE id = ?", copyId) != null;
     }
 
     /** Fences every earlier owner: its transactions can no longer commit. */
@@ -51,7 +60,11 @@ public final class StateStore {
         if (!exists()) {
             createTables();
             deleteTables();
-            sql.update("INSERT INTO " + copies + " VALUES (?, ?, ?)", copyId, owner, write(new State(Phase.COPYING, Cursor.START)));
+            sql.update(
+                    "INSERT INTO " + copies + " VALUES (?, ?, ?)",
+                    copyId,
+                    owner,
+                    write(new State(Phase.COPYING, Cursor.START)));
         }
         sql.update("UPDATE " + copies + " SET owner = ? WHERE id = ?", owner, copyId);
         return read(sql.text("SELECT state FROM " + copies + " WHERE id = ?", copyId), State.class);
@@ -60,7 +73,8 @@ public final class StateStore {
     /** Call in every transaction that writes, just before the state is saved. */
     void requireOwner(String owner) throws SQLException {
         if (!owner.equals(sql.text("SELECT owner FROM " + copies + " WHERE id = ? FOR UPDATE", copyId))) {
-            throw new SQLException("another node has taken over the copy, or its row in " + copies + " was deleted", "40001");
+            throw new SQLException(
+                    "another node has taken over the copy, or its row in " + copies + " was deleted", "40001");
         }
     }
 
@@ -73,16 +87,32 @@ public final class StateStore {
     }
 
     Optional<StoredTable> table(String tableId) throws SQLException {
-        return sql.list("SELECT plan, progress FROM " + tables + " WHERE copy_id = ? AND table_id = ?", StateStore::table, copyId, tableId).stream().findFirst();
+        return sql
+                .list(
+                        "SELECT plan, progress FROM " + tables + " WHERE copy_id = ? AND table_id = ?",
+                        StateStore::table,
+                        copyId,
+                        tableId)
+                .stream()
+                .findFirst();
     }
 
     void save(TablePlan plan, TableProgress progress) throws SQLException {
         delete(plan.source().id());
-        sql.update("INSERT INTO " + tables + " VALUES (?, ?, ?, ?)", copyId, plan.source().id(), write(plan), write(progress));
+        sql.update(
+                "INSERT INTO " + tables + " VALUES (?, ?, ?, ?)",
+                copyId,
+                plan.source().id(),
+                write(plan),
+                write(progress));
     }
 
     void save(String tableId, TableProgress progress) throws SQLException {
-        sql.update("UPDATE " + tables + " SET progress = ? WHERE copy_id = ? AND table_id = ?", write(progress), copyId, tableId);
+        sql.update(
+                "UPDATE " + tables + " SET progress = ? WHERE copy_id = ? AND table_id = ?",
+                write(progress),
+                copyId,
+                tableId);
     }
 
     void delete(String tableId) throws SQLException {
@@ -113,7 +143,8 @@ public final class StateStore {
         try {
             return JSON.readValue(json, type);
         } catch (JsonProcessingException e) {
-            throw new SQLException("the copy's state in the target is corrupt or from a newer version: " + e.getOriginalMessage(), e);
+            throw new SQLException(
+                    "the copy's state in the target is corrupt or from a newer version: " + e.getOriginalMessage(), e);
         }
     }
 }

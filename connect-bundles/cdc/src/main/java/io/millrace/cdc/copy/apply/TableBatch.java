@@ -46,7 +46,9 @@ final class TableBatch {
 
     /** Adds an insert, an update or a delete. */
     void add(Change change) throws SQLException {
-        List<String> oldKey = change.operation() == Change.Operation.INSERT ? null : oldKey(change.before() == null ? change.after() : change.before());
+        List<String> oldKey = change.operation() == Change.Operation.INSERT
+                ? null
+                : oldKey(change.before() == null ? change.after() : change.before());
         String[] row = change.after() == null ? null : newRow(change, oldKey);
         if (!keyed) {
             count(oldKey, -1);
@@ -90,7 +92,9 @@ final class TableBatch {
         }
         String[] old = oldKey == null ? null : current(oldKey);
         if (old == null) {
-            rejections.add(mapper.describe(mapper.key(row)), "the row is missing in the target, and the WAL omits its TOAST values");
+            rejections.add(
+                    mapper.describe(mapper.key(row)),
+                    "the row is missing in the target, and the WAL omits its TOAST values");
             return null;
         }
         List<TargetTable.Column> columns = table.writtenColumns();
@@ -110,7 +114,11 @@ final class TableBatch {
     }
 
     boolean isSlowerThanSnapshot() {
-        return keylessCounts.values().stream().filter(count -> count < 0).mapToLong(count -> -count).sum() > MAX_KEYLESS_DELETES;
+        return keylessCounts.values().stream()
+                        .filter(count -> count < 0)
+                        .mapToLong(count -> -count)
+                        .sum()
+                > MAX_KEYLESS_DELETES;
     }
 
     /** @return the net change of the table's row count */

@@ -39,6 +39,7 @@ final class TableCopy {
     long plannedAt;
     /** The position from which {@link #choice} is known to be valid. */
     long chosenAt;
+
     long generation;
     Cursor resume;
     String error;
@@ -80,7 +81,8 @@ final class TableCopy {
     }
 
     TableProgress progress() {
-        return new TableProgress(generation, position, index, resume, rows, changes, rejections.count(), rejections.last(), warnings);
+        return new TableProgress(
+                generation, position, index, resume, rows, changes, rejections.count(), rejections.last(), warnings);
     }
 
     boolean hasSnapshot(long currentGeneration) {
@@ -102,7 +104,8 @@ final class TableCopy {
                 rejections = new Rejections(0, null);
                 resets.incrementAndGet();
                 target.sql().atomically(() -> target.truncate(plan.target()));
-            } else if (change.operation() == Change.Operation.SNAPSHOT || !change.layout().equals(plan.layout())) {
+            } else if (change.operation() == Change.Operation.SNAPSHOT
+                    || !change.layout().equals(plan.layout())) {
                 requestSnapshot();
             } else {
                 batch = batch == null ? new TableBatch(target, plan.target(), mapper, rejections) : batch;
@@ -173,15 +176,33 @@ final class TableCopy {
     }
 
     TableName name() {
-        return choice != null ? choice.table().name() : plan != null ? plan.source().name() : new TableName("", id);
+        return choice != null
+                ? choice.table().name()
+                : plan != null ? plan.source().name() : new TableName("", id);
     }
 
     TableStatus status(long currentGeneration, long estimatedRows) {
         String problem = choice != null && choice.problem() != null ? choice.problem() : error;
-        TableStatus.State state = activity != null ? activity : problem != null ? TableStatus.State.FAILED : !hasSnapshot(currentGeneration) ? TableStatus.State.WAITING
-                : choice != null && plan.equals(choice.plan()) ? TableStatus.State.STREAMING : TableStatus.State.ALTERING;
+        TableStatus.State state = activity != null
+                ? activity
+                : problem != null
+                        ? TableStatus.State.FAILED
+                        : !hasSnapshot(currentGeneration)
+                                ? TableStatus.State.WAITING
+                                : choice != null && plan.equals(choice.plan())
+                                        ? TableStatus.State.STREAMING
+                                        : TableStatus.State.ALTERING;
         TablePlan shown = plan != null ? plan : choice == null ? null : choice.plan();
-        return new TableStatus(this, name(), shown == null ? null : shown.target().name(), state, rows, estimatedRows, changes, rejections.count(),
-                problem != null ? problem : rejections.last(), warnings);
+        return new TableStatus(
+                this,
+                name(),
+                shown == null ? null : shown.target().name(),
+                state,
+                rows,
+                estimatedRows,
+                changes,
+                rejections.count(),
+                problem != null ? problem : rejections.last(),
+                warnings);
     }
 }

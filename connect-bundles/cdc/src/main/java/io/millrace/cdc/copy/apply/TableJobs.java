@@ -54,17 +54,21 @@ final class TableJobs {
     Optional<StoredTable> snapshot(TableCopy table, SourceTable seen) throws SQLException, UnsupportedTableException {
         table.copiedRows.set(0);
         table.activity = TableStatus.State.SNAPSHOT;
-        try (Source source = settings.source().openSource(settings.id(), connections); Target target = settings.target().openTarget(connections)) {
+        try (Source source = settings.source().openSource(settings.id(), connections);
+                Target target = settings.target().openTarget(connections)) {
             source.publish(table.id, true);
             Cursor resume = committed.get();
             Snapshot snapshot = source.snapshot(seen.name(), SNAPSHOT_TIMEOUT);
             // MariaDB sends a transaction to replicas a moment before snapshots see it.
-            Optional<SourceTable> locked = snapshot.position() > resume.lastChange() ? snapshot.lock(seen) : Optional.empty();
+            Optional<SourceTable> locked =
+                    snapshot.position() > resume.lastChange() ? snapshot.lock(seen) : Optional.empty();
             if (locked.isEmpty()) {
                 return Optional.empty();
             }
             TablePlan plan = new Planner(source.engine(), target.engine(), settings.rules()).plan(locked.get());
-            if (source.engine() == Engine.POSTGRESQL && plan.source().hasRows() && plan.source().storage().publication() == 0) {
+            if (source.engine() == Engine.POSTGRESQL
+                    && plan.source().hasRows()
+                    && plan.source().storage().publication() == 0) {
                 return Optional.empty();
             }
             StateStore store = new StateStore(target, settings.id());
@@ -79,26 +83,44 @@ final class TableJobs {
             source.close();
             table.activity = TableStatus.State.INDEXING;
             warnings.addAll(target.complete(plan.target()));
-            TableProgress progress = new TableProgress(resume.generation(), snapshot.position(), 0, resume, table.copiedRows.get(),
-                    stored.map(old -> old.progress().changes()).orElse(0L), rejections.count(), rejections.last(), warnings);
+            TableProgress progress = new TableProgress(
+                    resume.generation(),
+                    snapshot.position(),
+                    0,
+                    resume,
+                    table.copiedRows.get(),
+                    stored.map(old -> old.progress().changes()).orElse(0L),
+                    rejections.count(),
+                    rejections.last(),
+                    warnings);
             return Optional.of(commit(target, store, plan, progress));
         }
     }
 
-    private List<String> empty(Target target, StateStore store, TablePlan previous, TablePlan plan) throws SQLException, UnsupportedTableException {
+    private List<String> empty(Target target, StateStore store, TablePlan previous, TablePlan plan)
+            throws SQLException, UnsupportedTableException {
         TableName name = plan.target().name();
         boolean exists = target.exists(name);
         if (previous == null && exists && !settings.replace()) {
-            throw new UnsupportedTableException("the target already has a table " + name + "; drop it, rename the table, or set replace=true");
+            throw new UnsupportedTableException(
+                    "the target already has a table " + name + "; drop it, rename the table, or set replace=true");
         }
         target.prepare(plan.target());
         target.commit();
         if (exists && previous == null) {
             archive(target, name, List.of());
             target.drop(name);
-        } else if (exists && !previous.columnsDroppedBy(plan).isEmpty() && previous.source().hasRows()) {
-            archive(target, name, previous.target().key().isEmpty() ? List.of()
-                    : Stream.concat(previous.target().key().stream(), previous.columnsDroppedBy(plan).stream()).distinct().toList());
+        } else if (exists
+                && !previous.columnsDroppedBy(plan).isEmpty()
+                && previous.source().hasRows()) {
+            archive(
+                    target,
+                    name,
+                    previous.target().key().isEmpty()
+                            ? List.of()
+                            : Stream.concat(previous.target().key().stream(), previous.columnsDroppedBy(plan).stream())
+                                    .distinct()
+                                    .toList());
         }
         if (target.engine() != Engine.POSTGRESQL) {
             // DDL commits implicitly on MariaDB and MySQL.
@@ -107,10 +129,12 @@ final class TableJobs {
         return target.reset(exists && previous != null ? previous.target() : null, plan.target());
     }
 
-    private void copyRows(Snapshot snapshot, Target target, TablePlan plan, Rejections rejections, AtomicLong copied) throws SQLException, UnsupportedTableException {
+    private void copyRows(Snapshot snapshot, Target target, TablePlan plan, Rejections rejections, AtomicLong copied)
+            throws SQLException, UnsupportedTableException {
         RowMapper mapper = new RowMapper(plan, settings.rules());
         RowInserter inserter = new RowInserter(target, plan.target(), mapper, rejections);
-        try (ChunkPipe pipe = new ChunkPipe(CHUNK_BYTES, chunk -> copied.addAndGet(chunk.size() - (long) inserter.insert(chunk)))) {
+        try (ChunkPipe pipe =
+                new ChunkPipe(CHUNK_BYTES, chunk -> copied.addAndGet(chunk.size() - (long) inserter.insert(chunk)))) {
             snapshot.scan(plan.source(), line -> {
                 try {
                     pipe.add(mapper.fromSnapshot(line));
@@ -131,14 +155,21 @@ final class TableJobs {
             target.commit();
             target.undoAll(before.stream().filter(step -> !after.contains(step)).toList());
             List<String> warnings = new ArrayList<>(plan.target().warnings());
-            progress.warnings().stream().filter(warning -> after.stream().anyMatch(step -> before.contains(step) && warning.startsWith(step.description() + " is")))
+            progress.warnings().stream()
+                    .filter(warning -> after.stream()
+                            .anyMatch(step -> before.contains(step) && warning.startsWith(step.description() + " is")))
                     .forEach(warnings::add);
-            warnings.addAll(target.runAll(after.stream().filter(step -> !before.contains(step)).toList()));
+            warnings.addAll(target.runAll(
+                    after.stream().filter(step -> !before.contains(step)).toList()));
             return commit(target, new StateStore(target, settings.id()), plan, progress.withWarnings(warnings));
         }
     }
 
-    enum Disposal { LEAVE, DROP, ARCHIVE_AND_DROP }
+    enum Disposal {
+        LEAVE,
+        DROP,
+        ARCHIVE_AND_DROP
+    }
 
     void remove(TablePlan plan, Disposal disposal) throws SQLException {
         try (Target target = settings.target().openTarget(connections)) {
@@ -163,10 +194,15 @@ final class TableJobs {
         try (Target target = settings.target().openTarget(connections)) {
             for (TargetTable table : tables) {
                 try {
-                    target.attach(table, table.lineage().parents().stream().filter(present::contains).toList());
+                    target.attach(
+                            table,
+                            table.lineage().parents().stream()
+                                    .filter(present::contains)
+                                    .toList());
                     target.commit();
                 } catch (SQLException e) {
-                    failure = new SQLException("cannot attach " + table.name() + " to its parent: " + Sql.reason(e), e.getSQLState(), e);
+                    failure = new SQLException(
+                            "cannot attach " + table.name() + " to its parent: " + Sql.reason(e), e.getSQLState(), e);
                     target.sql().connection().rollback();
                 }
             }
@@ -182,7 +218,8 @@ final class TableJobs {
         }
     }
 
-    private StoredTable commit(Target target, StateStore store, TablePlan plan, TableProgress progress) throws SQLException {
+    private StoredTable commit(Target target, StateStore store, TablePlan plan, TableProgress progress)
+            throws SQLException {
         store.requireOwner(owner);
         store.save(plan, progress);
         target.commit();

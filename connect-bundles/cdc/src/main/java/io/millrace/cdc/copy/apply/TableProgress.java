@@ -10,7 +10,16 @@ import java.util.List;
  * @param resume     where to re-read the topic for this table; null if it is up to date with the copy's cursor
  * @param rejection  why the last rejected row was rejected
  */
-record TableProgress(long generation, long position, int index, Cursor resume, long rows, long changes, long rejected, String rejection, List<String> warnings) {
+record TableProgress(
+        long generation,
+        long position,
+        int index,
+        Cursor resume,
+        long rows,
+        long changes,
+        long rejected,
+        String rejection,
+        List<String> warnings) {
 
     static final TableProgress NONE = new TableProgress(0, 0, 0, null, 0, 0, 0, null, List.of());
 

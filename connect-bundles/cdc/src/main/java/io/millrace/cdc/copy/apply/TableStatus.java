@@ -12,10 +12,26 @@ import java.util.Objects;
  *
  * @param error why it has failed, or why its last rejected row was rejected; null if there is no error
  */
-record TableStatus(TableCopy table, TableName name, TableName target, State state, long rows, long estimatedRows, long changes, long rejected, String error,
+record TableStatus(
+        TableCopy table,
+        TableName name,
+        TableName target,
+        State state,
+        long rows,
+        long estimatedRows,
+        long changes,
+        long rejected,
+        String error,
         List<String> warnings) {
 
-    enum State { WAITING, SNAPSHOT, INDEXING, ALTERING, STREAMING, FAILED }
+    enum State {
+        WAITING,
+        SNAPSHOT,
+        INDEXING,
+        ALTERING,
+        STREAMING,
+        FAILED
+    }
 
     /** Whether the table has no pending work. */
     boolean isSettled() {

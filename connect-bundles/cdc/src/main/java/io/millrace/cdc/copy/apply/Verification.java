@@ -55,7 +55,8 @@ public final class Verification {
     /** @param repair whether tables that differ get a new snapshot and are compared again */
     public Map<String, Object> run(boolean repair) throws SQLException, InterruptedException {
         if (applier.phase() != StateStore.Phase.COPYING) {
-            throw new SQLException("the copy has been cut over, so source and target can no longer be compared at the same position");
+            throw new SQLException(
+                    "the copy has been cut over, so source and target can no longer be compared at the same position");
         }
         compareAll();
         if (repair) {
@@ -74,7 +75,8 @@ public final class Verification {
     }
 
     boolean equal() {
-        return outcomes.values().stream().allMatch(Outcome::equal) && applier.view().attachError() == null;
+        return outcomes.values().stream().allMatch(Outcome::equal)
+                && applier.view().attachError() == null;
     }
 
     /** Returns each table's state at the time it was compared. */
@@ -94,7 +96,8 @@ public final class Verification {
 
     /** @return false if a table must be retried because its schema was changing */
     private boolean round() throws SQLException, InterruptedException {
-        try (Source source = settings.source().openSource(settings.id(), applier.connections()); Target target = settings.target().openTarget(applier.connections())) {
+        try (Source source = settings.source().openSource(settings.id(), applier.connections());
+                Target target = settings.target().openTarget(applier.connections())) {
             Barrier barrier = applier.requestBarrier();
             Snapshot snapshot;
             Map<String, Barrier.Table> tables;
@@ -105,13 +108,20 @@ public final class Verification {
             } finally {
                 barrier.cancel("released");
             }
-            Map<String, Planner.Choice> choices = new Planner(source.engine(), target.engine(), settings.rules()).choose(snapshot.tables());
+            Map<String, Planner.Choice> choices =
+                    new Planner(source.engine(), target.engine(), settings.rules()).choose(snapshot.tables());
             outcomes.keySet().retainAll(choices.keySet());
             compared.keySet().retainAll(choices.keySet());
             boolean done = true;
             for (Barrier.Table table : tables.values()) {
                 if (!choices.containsKey(table.table().id)) {
-                    outcomes.put(table.table().id, new Outcome(table.status().name(), null, Objects.requireNonNullElse(table.status().error(), "it has not been dropped from the target yet")));
+                    outcomes.put(
+                            table.table().id,
+                            new Outcome(
+                                    table.status().name(),
+                                    null,
+                                    Objects.requireNonNullElse(
+                                            table.status().error(), "it has not been dropped from the target yet")));
                     done &= table.status().state() == TableStatus.State.FAILED;
                 }
             }
@@ -132,19 +142,31 @@ public final class Verification {
         return snapshot;
     }
 
-    private boolean compare(Planner.Choice choice, Barrier.Table table, Snapshot snapshot, Target target) throws SQLException {
+    private boolean compare(Planner.Choice choice, Barrier.Table table, Snapshot snapshot, Target target)
+            throws SQLException {
         String id = choice.table().id();
         TableName name = choice.table().name();
         if (choice.problem() != null || (table != null && table.status().state() == TableStatus.State.FAILED)) {
-            outcomes.put(id, new Outcome(name, null, choice.problem() != null ? choice.problem() : table.status().error()));
+            outcomes.put(
+                    id,
+                    new Outcome(
+                            name,
+                            null,
+                            choice.problem() != null
+                                    ? choice.problem()
+                                    : table.status().error()));
             return true;
         }
         outcomes.put(id, new Outcome(name, null, "its schema keeps changing; try again"));
-        if (table == null || table.status().state() != TableStatus.State.STREAMING || !isCurrent(table.plan(), choice.plan())) {
+        if (table == null
+                || table.status().state() != TableStatus.State.STREAMING
+                || !isCurrent(table.plan(), choice.plan())) {
             return false;
         }
         try {
-            if (snapshot.lock(choice.table()).filter(locked -> locked.columns().equals(choice.table().columns())).isEmpty()) {
+            if (snapshot.lock(choice.table())
+                    .filter(locked -> locked.columns().equals(choice.table().columns()))
+                    .isEmpty()) {
                 return false;
             }
             Outcome outcome = rows(table.plan(), snapshot, target);
@@ -166,10 +188,13 @@ public final class Verification {
     }
 
     static boolean isCurrent(TablePlan applied, TablePlan wanted) {
-        return wanted != null && !applied.needsSnapshotFor(wanted) && applied.target().equals(wanted.target());
+        return wanted != null
+                && !applied.needsSnapshotFor(wanted)
+                && applied.target().equals(wanted.target());
     }
 
-    private Outcome rows(TablePlan plan, Snapshot snapshot, Target target) throws SQLException, UnsupportedTableException {
+    private Outcome rows(TablePlan plan, Snapshot snapshot, Target target)
+            throws SQLException, UnsupportedTableException {
         if (!plan.source().hasRows()) {
             return new Outcome(plan.source().name(), new RowComparison.Result(0, 0, 0, 0, 0, true, List.of()), null);
         }
@@ -182,7 +207,8 @@ public final class Verification {
                 invalid.add(mapper.describeSnapshotRow(line), e.getMessage());
             }
         });
-        RowComparison.Result result = new RowComparison(mapper::comparable, line -> mapper.describe(mapper.key(CopyText.decode(line))))
+        RowComparison.Result result = new RowComparison(
+                        mapper::comparable, line -> mapper.describe(mapper.key(CopyText.decode(line))))
                 .compare(source, sink -> {
                     try {
                         target.scan(plan.target(), sink);
@@ -214,6 +240,12 @@ public final class Verification {
             }
             tables.add(json);
         });
-        return new LinkedHashMap<>(Map.of("equal", equal(), "tables", tables, "warnings", Stream.ofNullable(applier.view().attachError()).toList()));
+        return new LinkedHashMap<>(Map.of(
+                "equal",
+                equal(),
+                "tables",
+                tables,
+                "warnings",
+                Stream.ofNullable(applier.view().attachError()).toList()));
     }
 }

@@ -18,7 +18,7 @@ public final class Connections implements AutoCloseable {
             sql.close();
             throw new SQLException("the copy is stopping", "08003");
         }
-        for (Iterator<Sql> others = open.iterator(); others.hasNext();) {
+        for (Iterator<Sql> others = open.iterator(); others.hasNext(); ) {
             if (others.next().connection().isClosed()) {
                 others.remove();
             }

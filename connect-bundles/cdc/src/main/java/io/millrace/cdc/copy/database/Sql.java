@@ -53,7 +53,8 @@ public final class Sql implements AutoCloseable {
     }
 
     public void each(String sql, Visitor visitor, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepare(sql, parameters); ResultSet rows = statement.executeQuery()) {
+        try (PreparedStatement statement = prepare(sql, parameters);
+                ResultSet rows = statement.executeQuery()) {
             while (rows.next()) {
                 visitor.visit(rows);
             }

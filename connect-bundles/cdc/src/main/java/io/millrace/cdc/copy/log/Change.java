@@ -13,13 +13,24 @@ import java.util.BitSet;
  * @param omitted  columns of {@code after} whose large value did not change and is not in the log; null if there are
  *     none
  */
-public record Change(long position, int index, Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
+public record Change(
+        long position,
+        int index,
+        Operation operation,
+        String table,
+        String layout,
+        String[] before,
+        String[] after,
+        BitSet omitted) {
 
     public static final String ALL_TABLES = "";
 
     /** The ordinals are stored. */
     public enum Operation {
-        INSERT, UPDATE, DELETE, TRUNCATE,
+        INSERT,
+        UPDATE,
+        DELETE,
+        TRUNCATE,
         /** The log does not say how the rows changed: the table needs a new snapshot. */
         SNAPSHOT
     }

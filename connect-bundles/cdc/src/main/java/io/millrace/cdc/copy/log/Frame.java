@@ -50,7 +50,15 @@ public record Frame(long epoch, long sequence, long reached, List<Change> change
                 BitSet omitted = new BitSet(0);
                 String[] before = row(in, omitted);
                 String[] after = row(in, omitted);
-                frame.changes.add(new Change(position, index, operations[code & ~NEW_TABLE], table, layout, before, after, omitted.isEmpty() ? null : omitted));
+                frame.changes.add(new Change(
+                        position,
+                        index,
+                        operations[code & ~NEW_TABLE],
+                        table,
+                        layout,
+                        before,
+                        after,
+                        omitted.isEmpty() ? null : omitted));
             }
             return frame;
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {

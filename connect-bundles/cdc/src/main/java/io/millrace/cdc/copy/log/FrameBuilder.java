@@ -36,7 +36,8 @@ public final class FrameBuilder {
         reached = Math.max(reached, end);
     }
 
-    public void add(Change.Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
+    public void add(
+            Change.Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
         boolean sameTable = table.equals(lastTable) && layout.equals(lastLayout);
         ensureCapacity(1).put((byte) (operation.ordinal() | (sameTable ? 0 : Frame.NEW_TABLE)));
         if (!sameTable) {
@@ -97,7 +98,9 @@ public final class FrameBuilder {
 
     private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
-            buffer = ByteBuffer.allocate(Math.addExact(buffer.position(), Math.max(bytes + 1024, Math.min(buffer.position(), 16 << 20)))).put(buffer.flip());
+            buffer = ByteBuffer.allocate(Math.addExact(
+                            buffer.position(), Math.max(bytes + 1024, Math.min(buffer.position(), 16 << 20))))
+                    .put(buffer.flip());
         }
         return buffer;
     }

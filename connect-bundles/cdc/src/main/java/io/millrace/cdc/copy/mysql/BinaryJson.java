@@ -44,7 +44,10 @@ final class BinaryJson {
             case 10 -> out.append(Long.toUnsignedString(in.getLong(at)));
             case 11 -> {
                 String number = Double.toString(in.getDouble(at));
-                out.append(number.contains("E") ? server.text("SELECT CONVERT(CAST(" + number + " AS JSON) USING utf8mb4)") : number);
+                out.append(
+                        number.contains("E")
+                                ? server.text("SELECT CONVERT(CAST(" + number + " AS JSON) USING utf8mb4)")
+                                : number);
             }
             case 12 -> string(lengthAt(at));
             default -> {
@@ -99,10 +102,15 @@ final class BinaryJson {
 
     private void string(int length) {
         out.append('"');
-        new String(BinlogValues.bytes(in, length), StandardCharsets.UTF_8).chars().forEach(c -> {
-            int escape = "\"\\\b\f\n\r\t".indexOf(c);
-            out.append(escape >= 0 ? "\\" + "\"\\bfnrt".charAt(escape) : c < ' ' ? "\\u%04x".formatted(c) : Character.toString(c));
-        });
+        new String(BinlogValues.bytes(in, length), StandardCharsets.UTF_8)
+                .chars()
+                .forEach(c -> {
+                    int escape = "\"\\\b\f\n\r\t".indexOf(c);
+                    out.append(
+                            escape >= 0
+                                    ? "\\" + "\"\\bfnrt".charAt(escape)
+                                    : c < ' ' ? "\\u%04x".formatted(c) : Character.toString(c));
+                });
         out.append('"');
     }
 }

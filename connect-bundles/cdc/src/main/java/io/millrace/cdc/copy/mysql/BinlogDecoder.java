@@ -92,17 +92,29 @@ final class BinlogDecoder {
         checksums = type == FORMAT_DESCRIPTION ? event[event.length - 5] == 1 : checksums;
         // An artificial rotate event may precede the format description.
         boolean checked = type != FORMAT_DESCRIPTION && (checksums || type == ROTATE) && hasChecksum(in);
-        if (checksums && !checked && type != ROTATE && type != FORMAT_DESCRIPTION && type != HEARTBEAT && type != HEARTBEAT_V2) {
-            throw new SQLException("the event before offset " + offset + " of binary log " + (file >>> 32) + " has a wrong checksum");
+        if (checksums
+                && !checked
+                && type != ROTATE
+                && type != FORMAT_DESCRIPTION
+                && type != HEARTBEAT
+                && type != HEARTBEAT_V2) {
+            throw new SQLException(
+                    "the event before offset " + offset + " of binary log " + (file >>> 32) + " has a wrong checksum");
         }
         in.position(HEADER_BYTES).limit(event.length - (checked ? 4 : 0));
         switch (type) {
             case ROTATE -> {
-                long next = MysqlSource.position(new String(event, HEADER_BYTES + 8, in.remaining() - 8, StandardCharsets.UTF_8), in.getLong());
+                long next = MysqlSource.position(
+                        new String(event, HEADER_BYTES + 8, in.remaining() - 8, StandardCharsets.UTF_8), in.getLong());
                 file = next >>> 32 << 32;
                 frame.reach(next);
             }
-            case MARIADB_GTID -> begin(frame, end - event.length, (in.get(HEADER_BYTES + 12) & 1) != 0, (in.get(HEADER_BYTES + 12) & 64) != 0);
+            case MARIADB_GTID ->
+                begin(
+                        frame,
+                        end - event.length,
+                        (in.get(HEADER_BYTES + 12) & 1) != 0,
+                        (in.get(HEADER_BYTES + 12) & 64) != 0);
             case GTID, ANONYMOUS_GTID, TAGGED_GTID -> begin(frame, end - event.length, true, false);
             case QUERY, QUERY_COMPRESSED -> query(in, type == QUERY_COMPRESSED, frame, end);
             case XID -> frame.reach(end);
@@ -113,17 +125,23 @@ final class BinlogDecoder {
                 frame.reach(end);
             }
             case TABLE_MAP -> map(in);
-            case WRITE_ROWS_V1, WRITE_ROWS_V1 + 1, WRITE_ROWS_V1 + 2 -> rows(in, type - WRITE_ROWS_V1, false, false, frame);
-            case WRITE_ROWS_V2, WRITE_ROWS_V2 + 1, WRITE_ROWS_V2 + 2 -> rows(in, type - WRITE_ROWS_V2, true, false, frame);
-            case WRITE_ROWS_COMPRESSED, WRITE_ROWS_COMPRESSED + 1, WRITE_ROWS_COMPRESSED + 2 -> rows(in, type - WRITE_ROWS_COMPRESSED, false, true, frame);
-            case PARTIAL_UPDATE_ROWS, EXECUTE_LOAD_QUERY, WRITE_ROWS_COMPRESSED + 3, WRITE_ROWS_COMPRESSED + 4, WRITE_ROWS_COMPRESSED + 5 ->
-                    frame.requestSnapshot(Change.ALL_TABLES);
+            case WRITE_ROWS_V1, WRITE_ROWS_V1 + 1, WRITE_ROWS_V1 + 2 ->
+                rows(in, type - WRITE_ROWS_V1, false, false, frame);
+            case WRITE_ROWS_V2, WRITE_ROWS_V2 + 1, WRITE_ROWS_V2 + 2 ->
+                rows(in, type - WRITE_ROWS_V2, true, false, frame);
+            case WRITE_ROWS_COMPRESSED, WRITE_ROWS_COMPRESSED + 1, WRITE_ROWS_COMPRESSED + 2 ->
+                rows(in, type - WRITE_ROWS_COMPRESSED, false, true, frame);
+            case PARTIAL_UPDATE_ROWS,
+                    EXECUTE_LOAD_QUERY,
+                    WRITE_ROWS_COMPRESSED + 3,
+                    WRITE_ROWS_COMPRESSED + 4,
+                    WRITE_ROWS_COMPRESSED + 5 -> frame.requestSnapshot(Change.ALL_TABLES);
             case INCIDENT, TRANSACTION_PAYLOAD -> {
                 frame.begin(Math.max(frame.reached(), end - event.length));
                 frame.requestSnapshot(Change.ALL_TABLES);
                 frame.reach(end);
             }
-            case HEARTBEAT, HEARTBEAT_V2 -> { }
+            case HEARTBEAT, HEARTBEAT_V2 -> {}
             default -> {
                 if (!frame.inTransaction()) {
                     frame.reach(end);
@@ -140,7 +158,8 @@ final class BinlogDecoder {
 
     private void begin(FrameBuilder frame, long start, boolean single, boolean xa) throws SQLException {
         if (start < frame.reached()) {
-            throw new SQLException("offsets in binary log " + (file >>> 32) + " go backwards, as they do beyond 4 GiB; create the copy again");
+            throw new SQLException("offsets in binary log " + (file >>> 32)
+                    + " go backwards, as they do beyond 4 GiB; create the copy again");
         }
         frame.begin(start);
         standalone = single;
@@ -221,14 +240,22 @@ final class BinlogDecoder {
         Table unreadable = new Table(catalog.id(name), "", null, null);
         Optional<SourceTable> found = catalog.read(name).stream().findFirst().filter(table -> table.problem() == null);
         try {
-            return found.isEmpty() ? unreadable : new Table(unreadable.id(), TablePlan.layout(found.get(), rules.masks(found.get())),
-                    found.get().columns().stream().map(BinlogValues.Column::of).toList(), rules.masks(found.get()));
+            return found.isEmpty()
+                    ? unreadable
+                    : new Table(
+                            unreadable.id(),
+                            TablePlan.layout(found.get(), rules.masks(found.get())),
+                            found.get().columns().stream()
+                                    .map(BinlogValues.Column::of)
+                                    .toList(),
+                            rules.masks(found.get()));
         } catch (UnsupportedTableException _) {
             return unreadable;
         }
     }
 
-    private void rows(ByteBuffer in, int kind, boolean version2, boolean compressed, FrameBuilder frame) throws SQLException {
+    private void rows(ByteBuffer in, int kind, boolean version2, boolean compressed, FrameBuilder frame)
+            throws SQLException {
         Mapped source = mapped.get(BinlogValues.littleEndian(in, 6));
         if (source == null) {
             return;
@@ -240,7 +267,8 @@ final class BinlogDecoder {
         }
         in.getShort();
         in.position(in.position() + (version2 ? in.getChar(in.position()) : 0));
-        Operation operation = List.of(Operation.INSERT, Operation.UPDATE, Operation.DELETE).get(kind);
+        Operation operation =
+                List.of(Operation.INSERT, Operation.UPDATE, Operation.DELETE).get(kind);
         int count = packed(in);
         boolean whole = isFull(in, count) && (operation != Operation.UPDATE || isFull(in, count));
         // MariaDB adds hidden columns at the end for long unique keys.
@@ -252,7 +280,13 @@ final class BinlogDecoder {
         try {
             while (body.hasRemaining()) {
                 String[] before = operation == Operation.INSERT ? null : row(body, source);
-                frame.add(operation, table.id(), table.layout(), before, operation == Operation.DELETE ? null : row(body, source), null);
+                frame.add(
+                        operation,
+                        table.id(),
+                        table.layout(),
+                        before,
+                        operation == Operation.DELETE ? null : row(body, source),
+                        null);
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException _) {
             frame.requestSnapshot(table.id());
@@ -266,7 +300,11 @@ final class BinlogDecoder {
         String[] row = new String[columns.size()];
         for (int i = 0; i < source.types().length; i++) {
             if (!nulls.get(i)) {
-                String value = values.read(in, source.types()[i] & 0xff, source.metadata()[i], i < row.length ? columns.get(i) : BinlogValues.Column.HASH);
+                String value = values.read(
+                        in,
+                        source.types()[i] & 0xff,
+                        source.metadata()[i],
+                        i < row.length ? columns.get(i) : BinlogValues.Column.HASH);
                 if (i < row.length) {
                     row[i] = source.table().masks().get(i).apply(value);
                 }
@@ -299,7 +337,8 @@ final class BinlogDecoder {
      */
     private static ByteBuffer inflate(ByteBuffer in) throws SQLException {
         int skipped = 1 + (in.get(in.position()) & 7);
-        try (InputStream zlib = new InflaterInputStream(new ByteArrayInputStream(in.array(), in.position() + skipped, in.remaining() - skipped))) {
+        try (InputStream zlib = new InflaterInputStream(
+                new ByteArrayInputStream(in.array(), in.position() + skipped, in.remaining() - skipped))) {
             return ByteBuffer.wrap(zlib.readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
         } catch (IOException e) {
             throw new SQLException("a compressed event of the binary log is corrupt: " + e.getMessage(), e);

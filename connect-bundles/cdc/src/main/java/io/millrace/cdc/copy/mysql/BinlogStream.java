@@ -47,12 +47,13 @@ final class BinlogStream implements AutoCloseable {
         client.setHeartbeatInterval(HEARTBEAT_MS);
         client.setConnectTimeout(20_000);
         client.setMariaDbSlaveCapability(4);
-        client.setSSLMode(switch (database.sslMode) {
-            case "require" -> SSLMode.REQUIRED;
-            case "verify-ca" -> SSLMode.VERIFY_CA;
-            case "verify-full" -> SSLMode.VERIFY_IDENTITY;
-            default -> SSLMode.DISABLED;
-        });
+        client.setSSLMode(
+                switch (database.sslMode) {
+                    case "require" -> SSLMode.REQUIRED;
+                    case "verify-ca" -> SSLMode.VERIFY_CA;
+                    case "verify-full" -> SSLMode.VERIFY_IDENTITY;
+                    default -> SSLMode.DISABLED;
+                });
         client.setSocketFactory(() -> {
             java.net.Socket created = new java.net.Socket();
             created.setSoTimeout(READ_TIMEOUT_MS);
@@ -116,7 +117,9 @@ final class BinlogStream implements AutoCloseable {
         @Override
         public Event nextEvent(com.github.shyiko.mysql.binlog.io.ByteArrayInputStream in) throws IOException {
             byte[] header = in.read(HEADER_BYTES);
-            byte[] event = Arrays.copyOf(header, ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(9));
+            byte[] event = Arrays.copyOf(
+                    header,
+                    ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(9));
             in.fill(event, HEADER_BYTES, event.length - HEADER_BYTES);
             try {
                 freeBytes.acquire(Math.min(event.length, BUFFER_BYTES));

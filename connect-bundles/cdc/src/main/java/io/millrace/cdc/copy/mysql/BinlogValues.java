@@ -36,18 +36,28 @@ final class BinlogValues {
         static final Column HASH = new Column("bigint", ValueKind.NUMBER, true, "", List.of());
 
         static Column of(SourceTable.Column column) {
-            List<String> labels = LABEL.matcher(column.type()).results().map(label -> unescape(label.group(1))).toList();
-            return new Column(column.baseType(), ValueKind.of(column.baseType()), column.type().contains("unsigned"),
-                    column.collation() == null ? "" : column.collation().split("_", 2)[0], labels);
+            List<String> labels = LABEL.matcher(column.type())
+                    .results()
+                    .map(label -> unescape(label.group(1)))
+                    .toList();
+            return new Column(
+                    column.baseType(),
+                    ValueKind.of(column.baseType()),
+                    column.type().contains("unsigned"),
+                    column.collation() == null ? "" : column.collation().split("_", 2)[0],
+                    labels);
         }
 
         private static String unescape(String label) {
-            return Pattern.compile("''|\\\\.", Pattern.DOTALL).matcher(label).replaceAll(escape -> Matcher.quoteReplacement(switch (escape.group().charAt(1)) {
-                case 'n' -> "\n";
-                case 'r' -> "\r";
-                case '0' -> "\0";
-                default -> escape.group().substring(1);
-            }));
+            return Pattern.compile("''|\\\\.", Pattern.DOTALL)
+                    .matcher(label)
+                    .replaceAll(escape -> Matcher.quoteReplacement(
+                            switch (escape.group().charAt(1)) {
+                                case 'n' -> "\n";
+                                case 'r' -> "\r";
+                                case '0' -> "\0";
+                                default -> escape.group().substring(1);
+                            }));
         }
     }
 
@@ -84,7 +94,8 @@ final class BinlogValues {
             case 19 -> checked(column, "time", time(in, metadata));
             case 15 -> string(bytes(in, (int) littleEndian(in, metadata < 256 ? 1 : 2)), column);
             case 252, 255 -> string(bytes(in, (int) littleEndian(in, metadata)), column);
-            case 245 -> checked(column, "json", new BinaryJson(bytes(in, (int) littleEndian(in, metadata)), server).text());
+            case 245 ->
+                checked(column, "json", new BinaryJson(bytes(in, (int) littleEndian(in, metadata)), server).text());
             case 254 -> fixed(in, metadata, column);
             default -> throw new IllegalArgumentException("unknown type " + type);
         };
@@ -92,7 +103,8 @@ final class BinlogValues {
 
     private static Column require(Column column, String baseType) {
         if (!column.baseType().equals(baseType)) {
-            throw new IllegalArgumentException("the binlog has a " + baseType + " for a column of type " + column.baseType());
+            throw new IllegalArgumentException(
+                    "the binlog has a " + baseType + " for a column of type " + column.baseType());
         }
         return column;
     }
@@ -104,7 +116,9 @@ final class BinlogValues {
 
     private static String integer(ByteBuffer in, int size, Column column) {
         long value = littleEndian(in, size);
-        return column.unsigned() ? Long.toUnsignedString(value) : Long.toString(value << (64 - 8 * size) >> (64 - 8 * size));
+        return column.unsigned()
+                ? Long.toUnsignedString(value)
+                : Long.toString(value << (64 - 8 * size) >> (64 - 8 * size));
     }
 
     /**
@@ -145,21 +159,30 @@ final class BinlogValues {
     }
 
     private static StringBuilder date(long year, long month, long day) {
-        return pad(pad(pad(new StringBuilder(26), year, 4).append('-'), month, 2).append('-'), day, 2);
+        return pad(
+                pad(pad(new StringBuilder(26), year, 4).append('-'), month, 2).append('-'), day, 2);
     }
 
     private static String timestamp(ByteBuffer in, int digits) {
         long seconds = bigEndian(in, 4);
         long micros = micros(in, digits);
         LocalDateTime at = LocalDateTime.ofEpochSecond(seconds, 0, ZoneOffset.UTC);
-        StringBuilder date = seconds == 0 && micros == 0 ? date(0, 0, 0) : date(at.getYear(), at.getMonthValue(), at.getDayOfMonth());
+        StringBuilder date = seconds == 0 && micros == 0
+                ? date(0, 0, 0)
+                : date(at.getYear(), at.getMonthValue(), at.getDayOfMonth());
         return clock(date.append(' '), at.getHour(), at.getMinute(), at.getSecond(), micros, digits);
     }
 
     private static String datetime(ByteBuffer in, int digits) {
         long packed = bigEndian(in, 5) - 0x8000000000L;
         long months = packed >> 22;
-        return clock(date(months / 13, months % 13, packed >> 17 & 31).append(' '), packed >> 12 & 31, packed >> 6 & 63, packed & 63, micros(in, digits), digits);
+        return clock(
+                date(months / 13, months % 13, packed >> 17 & 31).append(' '),
+                packed >> 12 & 31,
+                packed >> 6 & 63,
+                packed & 63,
+                micros(in, digits),
+                digits);
     }
 
     /** Seconds and fraction are one signed number with an offset. */
@@ -168,7 +191,13 @@ final class BinlogValues {
         long signed = bigEndian(in, 3 + fractionBytes) - (0x800000L << (8 * fractionBytes));
         long packed = Math.abs(signed) >> (8 * fractionBytes);
         long micros = (Math.abs(signed) & ((1L << (8 * fractionBytes)) - 1)) * Math.powExact(100, 3 - fractionBytes);
-        return clock(new StringBuilder(signed < 0 ? "-" : ""), packed >> 12 & 1023, packed >> 6 & 63, packed & 63, micros, digits);
+        return clock(
+                new StringBuilder(signed < 0 ? "-" : ""),
+                packed >> 12 & 1023,
+                packed >> 6 & 63,
+                packed & 63,
+                micros,
+                digits);
     }
 
     private static long micros(ByteBuffer in, int digits) {
@@ -193,7 +222,12 @@ final class BinlogValues {
             int number = (int) littleEndian(in, length);
             return checked(column, "enum", number == 0 ? "" : column.labels().get(number - 1));
         } else if (realType == 248) {
-            return checked(column, "set", BitSet.valueOf(bytes(in, length)).stream().mapToObj(column.labels()::get).collect(Collectors.joining(",")));
+            return checked(
+                    column,
+                    "set",
+                    BitSet.valueOf(bytes(in, length)).stream()
+                            .mapToObj(column.labels()::get)
+                            .collect(Collectors.joining(",")));
         }
         byte[] stored = bytes(in, (int) littleEndian(in, length < 256 ? 1 : 2));
         if (column.kind() == ValueKind.TEXT) {
@@ -203,7 +237,10 @@ final class BinlogValues {
         return switch (column.baseType()) {
             case "uuid" -> new UUID(padded.getLong(), padded.getLong()).toString();
             case "inet6" -> ValueKind.inet6(padded.array());
-            case "inet4" -> IntStream.range(0, 4).mapToObj(i -> Integer.toString(padded.get(i) & 0xff)).collect(Collectors.joining("."));
+            case "inet4" ->
+                IntStream.range(0, 4)
+                        .mapToObj(i -> Integer.toString(padded.get(i) & 0xff))
+                        .collect(Collectors.joining("."));
             default -> checked(column, "binary", ValueKind.hex(padded.array()));
         };
     }
@@ -218,8 +255,10 @@ final class BinlogValues {
             return new String(bytes, StandardCharsets.UTF_8);
         }
         String western = column.charset().equals("latin1") ? new String(bytes, WINDOWS_1252) : null;
-        return western != null && western.indexOf('\uFFFD') < 0 ? western
-                : server.text("SELECT CONVERT(_" + column.charset() + " x'" + HexFormat.of().formatHex(bytes) + "' USING utf8mb4)");
+        return western != null && western.indexOf('\uFFFD') < 0
+                ? western
+                : server.text("SELECT CONVERT(_" + column.charset() + " x'"
+                        + HexFormat.of().formatHex(bytes) + "' USING utf8mb4)");
     }
 
     static byte[] bytes(ByteBuffer in, int length) {

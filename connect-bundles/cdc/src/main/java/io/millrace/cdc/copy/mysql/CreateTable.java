@@ -19,11 +19,13 @@ record CreateTable(List<Constraint> constraints, List<SourceTable.ForeignKey> fo
 
     private static final String NAME = "`(?:[^`]|``)++`";
     private static final String NAMES = NAME + "(?:, ?" + NAME + ")*+";
-    private static final Pattern INDEX = Pattern.compile("(PRIMARY |UNIQUE |FULLTEXT |SPATIAL |VECTOR )?KEY (" + NAME + " )?(\\(.*)");
+    private static final Pattern INDEX =
+            Pattern.compile("(PRIMARY |UNIQUE |FULLTEXT |SPATIAL |VECTOR )?KEY (" + NAME + " )?(\\(.*)");
     private static final Pattern PLAIN = Pattern.compile("\\(" + NAMES + "\\)( USING BTREE)?");
-    private static final Pattern FOREIGN_KEY = Pattern.compile("CONSTRAINT (" + NAME + ") FOREIGN KEY \\((" + NAMES + ")\\) REFERENCES (" + NAME + "\\.)?(" + NAME + ") \\(("
-            + NAMES + ")\\) ?(.*)");
-    private static final Pattern CHECK = Pattern.compile("(?:CONSTRAINT )?(" + NAME + ")(?: [^']*?| .*')? (CHECK \\(.*\\))( /\\*.*)?");
+    private static final Pattern FOREIGN_KEY = Pattern.compile("CONSTRAINT (" + NAME + ") FOREIGN KEY \\((" + NAMES
+            + ")\\) REFERENCES (" + NAME + "\\.)?(" + NAME + ") \\((" + NAMES + ")\\) ?(.*)");
+    private static final Pattern CHECK =
+            Pattern.compile("(?:CONSTRAINT )?(" + NAME + ")(?: [^']*?| .*')? (CHECK \\(.*\\))( /\\*.*)?");
     private static final Pattern AUTO_INCREMENT = Pattern.compile("\n\\) ENGINE=\\w+ AUTO_INCREMENT=(\\d+)");
 
     static CreateTable parse(String statement) {
@@ -36,15 +38,36 @@ record CreateTable(List<Constraint> constraints, List<SourceTable.ForeignKey> fo
             Matcher check = CHECK.matcher(line);
             if (index.matches()) {
                 boolean primary = line.startsWith("PRIMARY");
-                Constraint.Kind kind = primary ? Constraint.Kind.PRIMARY_KEY : line.startsWith("UNIQUE") ? Constraint.Kind.UNIQUE_INDEX : Constraint.Kind.INDEX;
-                boolean plain = primary || ((index.group(1) == null || kind == Constraint.Kind.UNIQUE_INDEX) && PLAIN.matcher(index.group(3)).matches());
-                constraints.add(new Constraint(primary ? "PRIMARY" : names(index.group(2)).getFirst(), kind, names(index.group(3).split(" COMMENT '", 2)[0]), plain, line));
+                Constraint.Kind kind = primary
+                        ? Constraint.Kind.PRIMARY_KEY
+                        : line.startsWith("UNIQUE") ? Constraint.Kind.UNIQUE_INDEX : Constraint.Kind.INDEX;
+                boolean plain = primary
+                        || ((index.group(1) == null || kind == Constraint.Kind.UNIQUE_INDEX)
+                                && PLAIN.matcher(index.group(3)).matches());
+                constraints.add(new Constraint(
+                        primary ? "PRIMARY" : names(index.group(2)).getFirst(),
+                        kind,
+                        names(index.group(3).split(" COMMENT '", 2)[0]),
+                        plain,
+                        line));
             } else if (foreign.matches()) {
-                TableName referenced = new TableName(foreign.group(3) == null ? "" : names(foreign.group(3)).getFirst(), names(foreign.group(4)).getFirst());
-                foreignKeys.add(new SourceTable.ForeignKey(names(foreign.group(1)).getFirst(), names(foreign.group(2)), referenced, names(foreign.group(5)), foreign.group(6)));
+                TableName referenced = new TableName(
+                        foreign.group(3) == null ? "" : names(foreign.group(3)).getFirst(),
+                        names(foreign.group(4)).getFirst());
+                foreignKeys.add(new SourceTable.ForeignKey(
+                        names(foreign.group(1)).getFirst(),
+                        names(foreign.group(2)),
+                        referenced,
+                        names(foreign.group(5)),
+                        foreign.group(6)));
             } else if (check.matches()) {
-                constraints.add(new Constraint(names(check.group(1)).getFirst(), Constraint.Kind.OTHER_CONSTRAINT, names(check.group(2)), false,
-                        "CONSTRAINT " + check.group(1) + " " + check.group(2) + Objects.requireNonNullElse(check.group(3), "")));
+                constraints.add(new Constraint(
+                        names(check.group(1)).getFirst(),
+                        Constraint.Kind.OTHER_CONSTRAINT,
+                        names(check.group(2)),
+                        false,
+                        "CONSTRAINT " + check.group(1) + " " + check.group(2)
+                                + Objects.requireNonNullElse(check.group(3), "")));
             }
         }
         Matcher next = AUTO_INCREMENT.matcher(statement);
@@ -52,6 +75,12 @@ record CreateTable(List<Constraint> constraints, List<SourceTable.ForeignKey> fo
     }
 
     private static List<String> names(String text) {
-        return Pattern.compile(NAME).matcher(text).results().map(name -> name.group().substring(1, name.group().length() - 1).replace("``", "`")).distinct().toList();
+        return Pattern.compile(NAME)
+                .matcher(text)
+                .results()
+                .map(name ->
+                        name.group().substring(1, name.group().length() - 1).replace("``", "`"))
+                .distinct()
+                .toList();
     }
 }

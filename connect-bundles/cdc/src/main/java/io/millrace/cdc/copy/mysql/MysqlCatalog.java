@@ -47,27 +47,44 @@ final class MysqlCatalog {
 
     /** @param only a table's name, or null for all tables */
     List<SourceTable> read(String only) throws SQLException {
-        String where = " WHERE table_schema = database()" + (only == null ? "" : " AND table_name = " + engine.literal(only));
+        String where =
+                " WHERE table_schema = database()" + (only == null ? "" : " AND table_name = " + engine.literal(only));
         Map<String, List<SourceTable.Column>> columns = new HashMap<>();
-        sql.each("SELECT table_name, column_name, column_type, data_type, collation_name, is_nullable, column_default, extra, generation_expression"
-                + " FROM information_schema.columns" + where + " ORDER BY ordinal_position", row -> columns.computeIfAbsent(row.getString(1), _ -> new ArrayList<>()).add(column(row)));
+        sql.each(
+                "SELECT table_name, column_name, column_type, data_type, collation_name, is_nullable, column_default,"
+                        + " extra, generation_expression FROM"
+                        + " information_schema.columns" + where + " ORDER BY ordinal_position",
+                row -> columns.computeIfAbsent(row.getString(1), _ -> new ArrayList<>())
+                        .add(column(row)));
         List<SourceTable> tables = new ArrayList<>();
-        sql.each("SELECT table_name, table_type, engine FROM information_schema.tables" + where + " AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1", row -> {
-            String name = row.getString(1);
-            if (columns.containsKey(name) && !name.startsWith("millrace_copy_") && !name.startsWith("millrace_dropped_") && (only == null || id(name).equals(id(only)))) {
-                Optional<CreateTable> definition = definition(name);
-                if (definition.isPresent()) {
-                    tables.add(table(name, columns.get(name), definition.get(), problem(columns.get(name), definition.get(), row.getString(2), row.getString(3))));
-                }
-            }
-        });
+        sql.each(
+                "SELECT table_name, table_type, engine FROM information_schema.tables" + where
+                        + " AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1",
+                row -> {
+                    String name = row.getString(1);
+                    if (columns.containsKey(name)
+                            && !name.startsWith("millrace_copy_")
+                            && !name.startsWith("millrace_dropped_")
+                            && (only == null || id(name).equals(id(only)))) {
+                        Optional<CreateTable> definition = definition(name);
+                        if (definition.isPresent()) {
+                            tables.add(table(
+                                    name,
+                                    columns.get(name),
+                                    definition.get(),
+                                    problem(columns.get(name), definition.get(), row.getString(2), row.getString(3))));
+                        }
+                    }
+                });
         return tables;
     }
 
     /** @return empty if the table has just been dropped */
     Optional<CreateTable> definition(String table) throws SQLException {
         try {
-            return Optional.of(sql.list("SHOW CREATE TABLE " + engine.quote(table), row -> CreateTable.parse(row.getString(2))).getFirst());
+            return Optional.of(
+                    sql.list("SHOW CREATE TABLE " + engine.quote(table), row -> CreateTable.parse(row.getString(2)))
+                            .getFirst());
         } catch (SQLException e) {
             if ("42S02".equals(e.getSQLState())) {
                 return Optional.empty();
@@ -81,12 +98,25 @@ final class MysqlCatalog {
         String collation = row.getString(5);
         String extra = row.getString(8);
         String expression = row.getString(9);
-        String generated = expression == null || expression.isEmpty() ? null
-                : "GENERATED ALWAYS AS (" + expression(expression) + (extra.contains("VIRTUAL") ? ") VIRTUAL" : ") STORED");
+        String generated = expression == null || expression.isEmpty()
+                ? null
+                : "GENERATED ALWAYS AS (" + expression(expression)
+                        + (extra.contains("VIRTUAL") ? ") VIRTUAL" : ") STORED");
         Matcher onUpdate = ON_UPDATE.matcher(extra);
-        String automatic = extra.contains("auto_increment") ? "AUTO_INCREMENT" : onUpdate.find() ? onUpdate.group().toUpperCase(Locale.ROOT) : null;
-        return new SourceTable.Column(row.getString(2), row.getString(2), type, row.getString(4), type + " " + collation, collation, row.getString(6).equals("NO"),
-                generated == null ? defaultValue(row.getString(7), row.getString(4), extra) : null, generated, automatic);
+        String automatic = extra.contains("auto_increment")
+                ? "AUTO_INCREMENT"
+                : onUpdate.find() ? onUpdate.group().toUpperCase(Locale.ROOT) : null;
+        return new SourceTable.Column(
+                row.getString(2),
+                row.getString(2),
+                type,
+                row.getString(4),
+                type + " " + collation,
+                collation,
+                row.getString(6).equals("NO"),
+                generated == null ? defaultValue(row.getString(7), row.getString(4), extra) : null,
+                generated,
+                automatic);
     }
 
     /** MariaDB reports an expression. MySQL reports the bare value, unless the default is an expression. */
@@ -97,7 +127,9 @@ final class MysqlCatalog {
             return shown.startsWith("CURRENT_TIMESTAMP") ? shown : "(" + expression(shown) + ")";
         }
         ValueKind kind = ValueKind.of(baseType);
-        return kind == ValueKind.TEXT || kind == ValueKind.OTHER || !shown.matches("[-+.\\de]+|b'[01]*'|0x\\p{XDigit}+") ? engine.literal(shown) : shown;
+        return kind == ValueKind.TEXT || kind == ValueKind.OTHER || !shown.matches("[-+.\\de]+|b'[01]*'|0x\\p{XDigit}+")
+                ? engine.literal(shown)
+                : shown;
     }
 
     private String expression(String shown) {
@@ -105,31 +137,59 @@ final class MysqlCatalog {
     }
 
     private SourceTable table(String name, List<SourceTable.Column> columns, CreateTable definition, String problem) {
-        Set<String> notNull = columns.stream().filter(SourceTable.Column::notNull).map(SourceTable.Column::name).collect(Collectors.toSet());
-        List<String> key = definition.constraints().stream().filter(index -> index.kind() != Constraint.Kind.INDEX && index.plain() && notNull.containsAll(index.columns()))
-                .map(Constraint::columns).findFirst().orElse(List.of());
-        return new SourceTable(id(name), new TableName("", name), columns, key, List.of(), definition.constraints(), definition.foreignKeys(), List.of(),
-                SourceTable.Lineage.NONE, SourceTable.Storage.UNKNOWN, problem);
+        Set<String> notNull = columns.stream()
+                .filter(SourceTable.Column::notNull)
+                .map(SourceTable.Column::name)
+                .collect(Collectors.toSet());
+        List<String> key = definition.constraints().stream()
+                .filter(index ->
+                        index.kind() != Constraint.Kind.INDEX && index.plain() && notNull.containsAll(index.columns()))
+                .map(Constraint::columns)
+                .findFirst()
+                .orElse(List.of());
+        return new SourceTable(
+                id(name),
+                new TableName("", name),
+                columns,
+                key,
+                List.of(),
+                definition.constraints(),
+                definition.foreignKeys(),
+                List.of(),
+                SourceTable.Lineage.NONE,
+                SourceTable.Storage.UNKNOWN,
+                problem);
     }
 
-    private static String problem(List<SourceTable.Column> columns, CreateTable definition, String tableType, String storageEngine) {
+    private static String problem(
+            List<SourceTable.Column> columns, CreateTable definition, String tableType, String storageEngine) {
         if (!tableType.equals("BASE TABLE")) {
             return "it is system-versioned, which cannot be copied; exclude it";
         } else if (!"InnoDB".equals(storageEngine)) {
-            return "its storage engine " + storageEngine + " has no consistent snapshots; convert it to InnoDB, or exclude it";
+            return "its storage engine " + storageEngine
+                    + " has no consistent snapshots; convert it to InnoDB, or exclude it";
         }
         for (SourceTable.ForeignKey key : definition.foreignKeys()) {
             Matcher cascade = CASCADE.matcher(key.options());
             if (cascade.find()) {
-                return "its foreign key " + key.name() + " has " + cascade.group() + ", whose changes the server does not log; remove that action, or exclude the table";
+                return "its foreign key " + key.name() + " has " + cascade.group()
+                        + ", whose changes the server does not log; remove that action, or exclude the table";
             }
         }
         for (SourceTable.Column column : columns) {
-            boolean labels = column.baseType().equals("enum") || column.baseType().equals("set");
-            if (ValueKind.of(column.baseType()) == null || (!labels && column.type().contains("/*")) || column.type().equals("year(2)")) {
-                return "column " + column.name() + " has the type " + column.type() + ", which cannot be read from the binary log; change the type, or exclude the table";
-            } else if (labels && (column.collation() == null || column.collation().equals("binary") || column.type().contains("?"))) {
-                return "the server may not show the labels of column " + column.name() + " as they are stored (binary, or with ?); change the type, or exclude the table";
+            boolean labels =
+                    column.baseType().equals("enum") || column.baseType().equals("set");
+            if (ValueKind.of(column.baseType()) == null
+                    || (!labels && column.type().contains("/*"))
+                    || column.type().equals("year(2)")) {
+                return "column " + column.name() + " has the type " + column.type()
+                        + ", which cannot be read from the binary log; change the type, or exclude the table";
+            } else if (labels
+                    && (column.collation() == null
+                            || column.collation().equals("binary")
+                            || column.type().contains("?"))) {
+                return "the server may not show the labels of column " + column.name()
+                        + " as they are stored (binary, or with ?); change the type, or exclude the table";
             }
         }
         return null;

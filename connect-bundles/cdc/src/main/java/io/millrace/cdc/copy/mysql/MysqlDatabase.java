@@ -26,10 +26,13 @@ import org.osgi.framework.wiring.BundleWiring;
 public final class MysqlDatabase implements Database {
 
     private static final String DRIVER = "org.mariadb.jdbc.Driver";
-    private static final Pattern URL = Pattern.compile("(?<scheme>mariadb|mysql)://(?<user>[^:@/?#]+)(?::(?<password>[^@/?#]*))?@(?<host>\\[[0-9a-fA-F:.]+]|[\\w.-]+)"
-            + "(?::(?<port>\\d{1,5}))?/(?<database>[^/?#@]+)(?:\\?sslmode=(?<ssl>disable|require|verify-ca|verify-full))?");
-    private static final String SESSION = "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',"
-            + " sql_quote_show_create = 1, net_write_timeout = 3600, wait_timeout = 604800, sql_safe_updates = 0, sql_select_limit = 18446744073709551615";
+    private static final Pattern URL = Pattern.compile(
+            "(?<scheme>mariadb|mysql)://(?<user>[^:@/?#]+)(?::(?<password>[^@/?#]*))?@(?<host>\\[[0-9a-fA-F:.]+]|[\\w.-]+)"
+                + "(?::(?<port>\\d{1,5}))?/(?<database>[^/?#@]+)(?:\\?sslmode=(?<ssl>disable|require|verify-ca|verify-full))?");
+    private static final String SESSION = "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode ="
+            + " 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', sql_quote_show_create = 1,"
+            + " net_write_timeout = 3600, wait_timeout = 604800, sql_safe_updates = 0, sql_select_limit ="
+            + " 18446744073709551615";
 
     final String user;
     final String password;
@@ -42,9 +45,12 @@ public final class MysqlDatabase implements Database {
     /** @throws ConfigException if the URL is malformed; the message does not repeat it */
     public MysqlDatabase(String url) {
         Matcher parts = URL.matcher(url.strip());
-        if (!parts.matches() || Pattern.compile("%(?![0-9a-fA-F]{2})").matcher(url).find()) {
-            throw new ConfigException("database.url must have the form mariadb://user:password@host:port/database, optionally with ?sslmode=disable, require, verify-ca or"
-                    + " verify-full; in the password write %40 for @, %2F for /, %3F for ?, %23 for # and %25 for %");
+        if (!parts.matches()
+                || Pattern.compile("%(?![0-9a-fA-F]{2})").matcher(url).find()) {
+            throw new ConfigException(
+                    "database.url must have the form mariadb://user:password@host:port/database, optionally with"
+                        + " ?sslmode=disable, require, verify-ca or verify-full; in the password write %40 for @, %2F"
+                        + " for /, %3F for ?, %23 for # and %25 for %");
         }
         scheme = parts.group("scheme");
         user = decode(parts.group("user"));
@@ -77,8 +83,19 @@ public final class MysqlDatabase implements Database {
 
     Sql connect(Connections connections) throws SQLException {
         Properties properties = new Properties();
-        properties.putAll(Map.of("user", user, "password", password, "sslMode", sslMode.equals("require") ? "trust" : sslMode, "connectTimeout", "20000",
-                "allowLocalInfile", "false", "tinyInt1isBit", "false"));
+        properties.putAll(Map.of(
+                "user",
+                user,
+                "password",
+                password,
+                "sslMode",
+                sslMode.equals("require") ? "trust" : sslMode,
+                "connectTimeout",
+                "20000",
+                "allowLocalInfile",
+                "false",
+                "tinyInt1isBit",
+                "false"));
         Sql sql = connections.add(driver().connect("jdbc:mariadb://" + host + ":" + port + "/", properties));
         try {
             sql.execute(SESSION);
@@ -95,13 +112,15 @@ public final class MysqlDatabase implements Database {
     }
 
     static String identity(Sql sql, Engine engine) throws SQLException {
-        return sql.text("SELECT concat_ws('/', " + (engine == Engine.MYSQL ? "@@server_uuid" : "@@server_id, @@hostname, @@port") + ", database())");
+        return sql.text("SELECT concat_ws('/', "
+                + (engine == Engine.MYSQL ? "@@server_uuid" : "@@server_id, @@hostname, @@port") + ", database())");
     }
 
     private static Driver driver() throws SQLException {
         List<ClassLoader> loaders = new ArrayList<>(List.of(MysqlDatabase.class.getClassLoader()));
         Bundle own = FrameworkUtil.getBundle(MysqlDatabase.class);
-        for (Bundle bundle : own == null ? new Bundle[0] : own.getBundleContext().getBundles()) {
+        for (Bundle bundle :
+                own == null ? new Bundle[0] : own.getBundleContext().getBundles()) {
             BundleWiring wiring = bundle.getState() == Bundle.ACTIVE ? bundle.adapt(BundleWiring.class) : null;
             if (wiring != null && wiring.getClassLoader() != null) {
                 loaders.add(wiring.getClassLoader());
@@ -116,6 +135,7 @@ public final class MysqlDatabase implements Database {
                 }
             }
         }
-        throw new SQLException("MariaDB and MySQL need a driver (LGPL); run: millrace plugin install mvn:org.mariadb.jdbc:mariadb-java-client:3.5.11");
+        throw new SQLException("MariaDB and MySQL need a driver (LGPL); run: millrace plugin install"
+                + " mvn:org.mariadb.jdbc:mariadb-java-client:3.5.11");
     }
 }

@@ -30,8 +30,17 @@ import java.util.stream.Stream;
  */
 final class MysqlSource implements Source {
 
-    private static final Map<String, String> REQUIRED = new TreeMap<>(Map.of("log_bin", "ON", "binlog_format", "ROW", "binlog_row_image", "FULL",
-            "binlog_row_value_options", "", "binlog_transaction_compression", "OFF"));
+    private static final Map<String, String> REQUIRED = new TreeMap<>(Map.of(
+            "log_bin",
+            "ON",
+            "binlog_format",
+            "ROW",
+            "binlog_row_image",
+            "FULL",
+            "binlog_row_value_options",
+            "",
+            "binlog_transaction_compression",
+            "OFF"));
 
     private final MysqlDatabase database;
     private final String copyId;
@@ -48,7 +57,10 @@ final class MysqlSource implements Source {
         this.sql = database.connect(connections);
         this.engine = MysqlDatabase.engine(sql);
         this.catalog = new MysqlCatalog(sql, engine);
-        this.statusQuery = engine == Engine.MARIADB || sql.text("SELECT version()").matches("(5|8\\.[01])\\..*") ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS";
+        this.statusQuery =
+                engine == Engine.MARIADB || sql.text("SELECT version()").matches("(5|8\\.[01])\\..*")
+                        ? "SHOW MASTER STATUS"
+                        : "SHOW BINARY LOG STATUS";
     }
 
     static long position(String file, long offset) {
@@ -72,14 +84,19 @@ final class MysqlSource implements Source {
         sql.each("SHOW GLOBAL VARIABLES", row -> variables.put(row.getString(1), row.getString(2)));
         REQUIRED.forEach((name, value) -> {
             if (!variables.getOrDefault(name, value).equals(value)) {
-                problems.add(name + " is " + variables.get(name) + "; set " + name + "=" + value + " in the server's configuration");
+                problems.add(name + " is " + variables.get(name) + "; set " + name + "=" + value
+                        + " in the server's configuration");
             }
         });
         if (variables.get("version").matches("(5|10\\.[0-4])\\..*")) {
             problems.add("the server is older than MariaDB 10.5 or MySQL 8.0; upgrade it");
         }
-        if (variables.getOrDefault("log_slave_updates", "ON").equals("OFF") && sql.list("SHOW GLOBAL STATUS LIKE 'Slave_running'", row -> row.getString(2)).contains("ON")) {
-            problems.add("the server is a replica that does not log what it replicates; set log_slave_updates=ON, or use the primary");
+        if (variables.getOrDefault("log_slave_updates", "ON").equals("OFF")
+                && sql.list("SHOW GLOBAL STATUS LIKE 'Slave_running'", row -> row.getString(2))
+                        .contains("ON")) {
+            problems.add(
+                    "the server is a replica that does not log what it replicates; set log_slave_updates=ON, or use"
+                            + " the primary");
         }
         if (problems.isEmpty()) {
             checkLog(problems);
@@ -91,8 +108,11 @@ final class MysqlSource implements Source {
         try {
             sql.each(statusQuery, row -> {
                 List<String> only = List.of(row.getString(3).split(","));
-                if ((!row.getString(3).isEmpty() && only.stream().noneMatch(catalog::isOwnDatabase)) || Stream.of(row.getString(4).split(",")).anyMatch(catalog::isOwnDatabase)) {
-                    problems.add("binlog_do_db or binlog_ignore_db keeps the database out of the binary log; change that setting");
+                if ((!row.getString(3).isEmpty() && only.stream().noneMatch(catalog::isOwnDatabase))
+                        || Stream.of(row.getString(4).split(",")).anyMatch(catalog::isOwnDatabase)) {
+                    problems.add(
+                            "binlog_do_db or binlog_ignore_db keeps the database out of the binary log; change that"
+                                    + " setting");
                 }
             });
             // Use a different server id, or the server would disconnect the running copy.
@@ -100,31 +120,38 @@ final class MysqlSource implements Source {
                 stream.next(Duration.ofSeconds(10));
             }
         } catch (SQLException e) {
-            problems.add("the binary log cannot be read (" + Sql.reason(e) + "); run GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO " + sql.text("SELECT current_user()"));
+            problems.add("the binary log cannot be read (" + Sql.reason(e)
+                    + "); run GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO "
+                    + sql.text("SELECT current_user()"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLException("interrupted", e);
         }
-        if (engine == Engine.MYSQL && sql.list("SHOW GRANTS", row -> row.getString(1)).stream().noneMatch(grant -> grant.matches(".*(LOCK TABLES|ALL PRIVILEGES).*"))) {
-            problems.add("a snapshot locks its table for a moment; run GRANT LOCK TABLES ON " + engine.quote(sql.text("SELECT database()")) + ".* TO " + sql.text("SELECT current_user()"));
+        if (engine == Engine.MYSQL
+                && sql.list("SHOW GRANTS", row -> row.getString(1)).stream()
+                        .noneMatch(grant -> grant.matches(".*(LOCK TABLES|ALL PRIVILEGES).*"))) {
+            problems.add("a snapshot locks its table for a moment; run GRANT LOCK TABLES ON "
+                    + engine.quote(sql.text("SELECT database()")) + ".* TO " + sql.text("SELECT current_user()"));
         }
     }
 
     @Override
     public List<String> omissions() throws SQLException {
         return sql.list("""
-                SELECT concat(kind, ': ', group_concat(name ORDER BY name SEPARATOR ', ')) FROM (
-                  SELECT IF(table_type = 'VIEW', 'views', 'sequences') AS kind, table_name AS name FROM information_schema.tables
-                    WHERE table_schema = database() AND table_type IN ('VIEW', 'SEQUENCE')
-                  UNION ALL SELECT 'triggers', trigger_name FROM information_schema.triggers WHERE trigger_schema = database()
-                  UNION ALL SELECT 'routines', routine_name FROM information_schema.routines WHERE routine_schema = database()
-                  UNION ALL SELECT DISTINCT 'partitioning of', table_name FROM information_schema.partitions WHERE table_schema = database() AND partition_name IS NOT NULL) o
-                GROUP BY kind""", row -> row.getString(1));
+            SELECT concat(kind, ': ', group_concat(name ORDER BY name SEPARATOR ', ')) FROM (
+              SELECT IF(table_type = 'VIEW', 'views', 'sequences') AS kind, table_name AS name FROM information_schema.tables
+                WHERE table_schema = database() AND table_type IN ('VIEW', 'SEQUENCE')
+              UNION ALL SELECT 'triggers', trigger_name FROM information_schema.triggers WHERE trigger_schema = database()
+              UNION ALL SELECT 'routines', routine_name FROM information_schema.routines WHERE routine_schema = database()
+              UNION ALL SELECT DISTINCT 'partitioning of', table_name FROM information_schema.partitions WHERE table_schema = database() AND partition_name IS NOT NULL) o
+            GROUP BY kind\
+            """, row -> row.getString(1));
     }
 
     @Override
     public long position() throws SQLException {
-        return sql.list(statusQuery, row -> position(row.getString(1), row.getLong(2))).stream().findFirst()
+        return sql.list(statusQuery, row -> position(row.getString(1), row.getLong(2))).stream()
+                .findFirst()
                 .orElseThrow(() -> new SQLException("the server has no binary log; set log_bin in its configuration"));
     }
 
@@ -141,7 +168,9 @@ final class MysqlSource implements Source {
     @Override
     public Map<String, Long> estimatedRows() throws SQLException {
         Map<String, Long> rows = new HashMap<>();
-        sql.each("SELECT table_name, table_rows FROM information_schema.tables WHERE table_schema = database()", row -> rows.put(catalog.id(row.getString(1)), row.getLong(2)));
+        sql.each(
+                "SELECT table_name, table_rows FROM information_schema.tables WHERE table_schema = database()",
+                row -> rows.put(catalog.id(row.getString(1)), row.getLong(2)));
         return rows;
     }
 
@@ -159,11 +188,16 @@ final class MysqlSource implements Source {
             return new MysqlSnapshot(position(status.get(0), Long.parseLong(status.get(1))));
         }
         // MySQL does not report a snapshot's position, so writes must be blocked while the position is read.
-        List<TableName> locked = tables().stream().map(SourceTable::name).filter(name -> only == null || name.equals(only)).toList();
+        List<TableName> locked = tables().stream()
+                .map(SourceTable::name)
+                .filter(name -> only == null || name.equals(only))
+                .toList();
         try (Sql locks = database.connect(connections)) {
             if (!locked.isEmpty()) {
                 locks.execute("SET lock_wait_timeout = 3");
-                locks.execute(locked.stream().map(name -> engine.quote(name) + " READ").collect(Collectors.joining(", ", "LOCK TABLES ", "")));
+                locks.execute(locked.stream()
+                        .map(name -> engine.quote(name) + " READ")
+                        .collect(Collectors.joining(", ", "LOCK TABLES ", "")));
             }
             long position = position();
             sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
@@ -178,8 +212,17 @@ final class MysqlSource implements Source {
 
     /** @return null if the server no longer has the position */
     private String file(long position) throws SQLException {
-        return sql.list("SHOW BINARY LOGS", row -> position(row.getString(1), 0) <= position && position <= position(row.getString(1), Math.min(row.getLong(2), 0xffffffffL))
-                ? row.getString(1) : null).stream().filter(Objects::nonNull).findFirst().orElse(null);
+        return sql
+                .list(
+                        "SHOW BINARY LOGS",
+                        row -> position(row.getString(1), 0) <= position
+                                        && position <= position(row.getString(1), Math.min(row.getLong(2), 0xffffffffL))
+                                ? row.getString(1)
+                                : null)
+                .stream()
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     @Override
@@ -219,8 +262,10 @@ final class MysqlSource implements Source {
         for (SourceTable table : tables()) {
             for (SourceTable.Column column : table.columns()) {
                 if ("AUTO_INCREMENT".equals(column.automatic())) {
-                    catalog.definition(table.name().name()).filter(definition -> definition.nextValue() > 0)
-                            .ifPresent(definition -> counters.add(new Counter(table.id(), column.name(), List.of(), definition.nextValue(), false)));
+                    catalog.definition(table.name().name())
+                            .filter(definition -> definition.nextValue() > 0)
+                            .ifPresent(definition -> counters.add(
+                                    new Counter(table.id(), column.name(), List.of(), definition.nextValue(), false)));
                 }
             }
         }

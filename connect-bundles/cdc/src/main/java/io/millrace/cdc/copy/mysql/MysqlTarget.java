@@ -43,7 +43,8 @@ final class MysqlTarget implements Target {
         this.engine = MysqlDatabase.engine(sql);
         this.maxStatementBytes = Long.parseLong(sql.text("SELECT @@max_allowed_packet")) - 1024;
         // A binary collation: strings that differ in the source must also differ in the target.
-        this.tableOptions = " ENGINE=InnoDB DEFAULT COLLATE=" + (engine == Engine.MARIADB ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin");
+        this.tableOptions = " ENGINE=InnoDB DEFAULT COLLATE="
+                + (engine == Engine.MARIADB ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin");
         sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
         sql.connection().setAutoCommit(false);
     }
@@ -85,7 +86,10 @@ final class MysqlTarget implements Target {
 
     @Override
     public boolean exists(TableName table) throws SQLException {
-        return sql.text("SELECT 1 FROM information_schema.tables WHERE table_schema = database() AND table_name = ?", table.name()) != null;
+        return sql.text(
+                        "SELECT 1 FROM information_schema.tables WHERE table_schema = database() AND table_name = ?",
+                        table.name())
+                != null;
     }
 
     @Override
@@ -95,7 +99,9 @@ final class MysqlTarget implements Target {
     }
 
     private String columns(TargetTable table) {
-        return table.columns().stream().map(column -> engine.quote(column.name()) + " " + column.type() + column.options()).collect(Collectors.joining(", ", "(", ")"));
+        return table.columns().stream()
+                .map(column -> engine.quote(column.name()) + " " + column.type() + column.options())
+                .collect(Collectors.joining(", ", "(", ")"));
     }
 
     @Override
@@ -108,13 +114,18 @@ final class MysqlTarget implements Target {
         drop(next.name());
         sql.execute("CREATE TABLE " + engine.quote(next.name()) + " " + columns(next) + tableOptions);
         // InnoDB stores rows in the key's order, so adding it later would rewrite the table.
-        return runAll(Stream.of(Phase.KEY, Phase.BEFORE_ROWS).flatMap(phase -> next.steps().stream().filter(step -> step.phase() == phase)).toList());
+        return runAll(Stream.of(Phase.KEY, Phase.BEFORE_ROWS)
+                .flatMap(phase -> next.steps().stream().filter(step -> step.phase() == phase))
+                .toList());
     }
 
     @Override
     public List<String> complete(TargetTable table) throws SQLException {
         // AUTO_INCREMENT needs its index, so it must run last although it comes first in the steps.
-        return runAll(table.steps().stream().filter(step -> step.phase() == Phase.AFTER_ROWS).sorted(Comparator.comparing(step -> step.sql().endsWith("AUTO_INCREMENT"))).toList());
+        return runAll(table.steps().stream()
+                .filter(step -> step.phase() == Phase.AFTER_ROWS)
+                .sorted(Comparator.comparing(step -> step.sql().endsWith("AUTO_INCREMENT")))
+                .toList());
     }
 
     @Override
@@ -134,7 +145,8 @@ final class MysqlTarget implements Target {
         do {
             archive = new TableName("", engine.shorten("millrace_dropped_" + table.name() + "_" + number++));
         } while (exists(archive));
-        sql.execute("CREATE TABLE " + engine.quote(archive) + " AS SELECT " + (columns.isEmpty() ? "*" : engine.quote(columns)) + " FROM " + engine.quote(table));
+        sql.execute("CREATE TABLE " + engine.quote(archive) + " AS SELECT "
+                + (columns.isEmpty() ? "*" : engine.quote(columns)) + " FROM " + engine.quote(table));
         return archive;
     }
 
@@ -146,8 +158,10 @@ final class MysqlTarget implements Target {
     @Override
     public void insert(TargetTable table, List<byte[]> lines) throws SQLException {
         List<TargetTable.Column> columns = table.writtenColumns();
-        List<ValueKind> kinds = columns.stream().map(column -> ValueKind.of(column.baseType())).toList();
-        String start = "INSERT INTO " + engine.quote(table.name()) + " (" + engine.quote(columns.stream().map(TargetTable.Column::name).toList()) + ") VALUES ";
+        List<ValueKind> kinds =
+                columns.stream().map(column -> ValueKind.of(column.baseType())).toList();
+        String start = "INSERT INTO " + engine.quote(table.name()) + " ("
+                + engine.quote(columns.stream().map(TargetTable.Column::name).toList()) + ") VALUES ";
         StringBuilder rows = new StringBuilder();
         for (byte[] line : lines) {
             String row = tuple(kinds, Arrays.asList(CopyText.decode(line)));
@@ -161,8 +175,12 @@ final class MysqlTarget implements Target {
     }
 
     private int write(String statement) throws SQLException {
-        if (statement.length() > maxStatementBytes / 3 && statement.getBytes(StandardCharsets.UTF_8).length > maxStatementBytes) {
-            throw new SQLException("the row is larger than the target's max_allowed_packet; raise that setting and run verify --repair", "22001");
+        if (statement.length() > maxStatementBytes / 3
+                && statement.getBytes(StandardCharsets.UTF_8).length > maxStatementBytes) {
+            throw new SQLException(
+                    "the row is larger than the target's max_allowed_packet; raise that setting and run verify"
+                            + " --repair",
+                    "22001");
         }
         try (Statement plain = sql.connection().createStatement()) {
             plain.setEscapeProcessing(false);
@@ -182,11 +200,13 @@ final class MysqlTarget implements Target {
 
     @Override
     public int delete(TargetTable table, Collection<List<String>> keys) throws SQLException {
-        List<String> conditions = keys.stream().map(key -> condition(table, key)).toList();
+        List<String> conditions =
+                keys.stream().map(key -> condition(table, key)).toList();
         int size = table.key().isEmpty() ? 1 : KEYS_PER_DELETE;
         int deleted = 0;
         for (int from = 0; from < conditions.size(); from += size) {
-            deleted += write("DELETE FROM " + engine.quote(table.name()) + " WHERE " + String.join(" OR ", conditions.subList(from, Math.min(from + size, conditions.size())))
+            deleted += write("DELETE FROM " + engine.quote(table.name()) + " WHERE "
+                    + String.join(" OR ", conditions.subList(from, Math.min(from + size, conditions.size())))
                     + (table.key().isEmpty() ? " LIMIT 1" : ""));
         }
         return deleted;
@@ -202,8 +222,11 @@ final class MysqlTarget implements Target {
             String name = engine.quote(column.name());
             // Without a key, rows that are equal under the collation must be distinguished.
             boolean exact = table.key().isEmpty() && (kind == ValueKind.TEXT || kind == ValueKind.BINARY);
-            condition.add(exact ? "CAST(" + kind.select(name, column.type()) + " AS BINARY) <=> CAST(" + kind.literal(key.get(i)) + " AS BINARY)"
-                    : name + " <=> " + kind.literal(key.get(i)));
+            condition.add(
+                    exact
+                            ? "CAST(" + kind.select(name, column.type()) + " AS BINARY) <=> CAST("
+                                    + kind.literal(key.get(i)) + " AS BINARY)"
+                            : name + " <=> " + kind.literal(key.get(i)));
         }
         return condition.toString();
     }
@@ -211,7 +234,8 @@ final class MysqlTarget implements Target {
     @Override
     public String[] find(TargetTable table, List<String> key) throws SQLException {
         List<String[]> rows = new ArrayList<>();
-        scanOf(table).run(sql, table.name(), " WHERE " + condition(table, key), line -> rows.add(CopyText.decode(line)));
+        scanOf(table)
+                .run(sql, table.name(), " WHERE " + condition(table, key), line -> rows.add(CopyText.decode(line)));
         return rows.isEmpty() ? null : rows.getFirst();
     }
 
@@ -242,7 +266,8 @@ final class MysqlTarget implements Target {
     @Override
     public void setCounter(Counter counter, TargetTable owner) throws SQLException {
         if (owner != null && counter.value() > 0) {
-            sql.execute("ALTER TABLE " + engine.quote(owner.name()) + " AUTO_INCREMENT = " + Long.toUnsignedString(counter.value() + (counter.used() ? 1 : 0)));
+            sql.execute("ALTER TABLE " + engine.quote(owner.name()) + " AUTO_INCREMENT = "
+                    + Long.toUnsignedString(counter.value() + (counter.used() ? 1 : 0)));
         }
     }
 }

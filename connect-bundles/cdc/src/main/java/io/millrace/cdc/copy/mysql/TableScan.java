@@ -30,7 +30,8 @@ record TableScan(List<String> expressions, List<ValueKind> kinds) {
         try (Statement statement = sql.connection().createStatement()) {
             statement.setEscapeProcessing(false);
             statement.setFetchSize(FETCH_ROWS);
-            try (ResultSet found = statement.executeQuery("SELECT " + String.join(", ", expressions) + " FROM " + Engine.MYSQL.quote(table) + where)) {
+            try (ResultSet found = statement.executeQuery(
+                    "SELECT " + String.join(", ", expressions) + " FROM " + Engine.MYSQL.quote(table) + where)) {
                 String[] row = new String[kinds.size()];
                 while (found.next()) {
                     for (int i = 0; i < row.length; i++) {

@@ -10,8 +10,14 @@ import java.util.stream.IntStream;
 
 /** How values of a type are selected and written, such that a query and the binary log give the same text. */
 enum ValueKind {
-
-    NUMBER, FLOAT, DOUBLE, BIT, BINARY, INET6, TEXT, OTHER;
+    NUMBER,
+    FLOAT,
+    DOUBLE,
+    BIT,
+    BINARY,
+    INET6,
+    TEXT,
+    OTHER;
 
     static ValueKind of(String baseType) {
         return switch (baseType) {
@@ -22,8 +28,21 @@ enum ValueKind {
             case "inet6" -> INET6;
             case "char", "varchar", "tinytext", "text", "mediumtext", "longtext", "enum", "set", "json" -> TEXT;
             case "date", "time", "datetime", "timestamp", "uuid", "inet4" -> OTHER;
-            case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob", "geometry", "point", "linestring", "polygon", "multipoint", "multilinestring",
-                    "multipolygon", "geometrycollection", "geomcollection" -> BINARY;
+            case "binary",
+                    "varbinary",
+                    "tinyblob",
+                    "blob",
+                    "mediumblob",
+                    "longblob",
+                    "geometry",
+                    "point",
+                    "linestring",
+                    "polygon",
+                    "multipoint",
+                    "multilinestring",
+                    "multipolygon",
+                    "geometrycollection",
+                    "geomcollection" -> BINARY;
             default -> null;
         };
     }
@@ -52,7 +71,11 @@ enum ValueKind {
             return bytes == null ? null : this == BINARY ? hex(bytes) : inet6(bytes);
         }
         String text = row.getString(column);
-        return text == null ? null : this == FLOAT ? Float.toString((float) Double.parseDouble(text) + 0f) : this == DOUBLE ? Double.toString(Double.parseDouble(text) + 0d) : text;
+        return text == null
+                ? null
+                : this == FLOAT
+                        ? Float.toString((float) Double.parseDouble(text) + 0f)
+                        : this == DOUBLE ? Double.toString(Double.parseDouble(text) + 0d) : text;
     }
 
     /**
@@ -69,7 +92,9 @@ enum ValueKind {
         } else if (this == BIT && only(value, 0, "01")) {
             return "b'" + value + "'";
         }
-        return this == BINARY && value.startsWith("\\x") && only(value, 2, "0123456789abcdef") ? "x'" + value.substring(2) + "'" : Engine.MYSQL.literal(value);
+        return this == BINARY && value.startsWith("\\x") && only(value, 2, "0123456789abcdef")
+                ? "x'" + value.substring(2) + "'"
+                : Engine.MYSQL.literal(value);
     }
 
     private static boolean only(String value, int from, String allowed) {
@@ -82,7 +107,9 @@ enum ValueKind {
 
     /** As in RFC 5952: no leading zeros, and two colons for the longest run of zero groups. */
     static String inet6(byte[] bytes) {
-        String text = IntStream.range(0, 8).mapToObj(group -> Integer.toHexString(ByteBuffer.wrap(bytes).getChar(2 * group))).collect(Collectors.joining(":", ":", ":"));
+        String text = IntStream.range(0, 8)
+                .mapToObj(group -> Integer.toHexString(ByteBuffer.wrap(bytes).getChar(2 * group)))
+                .collect(Collectors.joining(":", ":", ":"));
         for (int groups = 8; groups > 1 && !text.contains("::"); groups--) {
             text = text.replaceFirst(":0".repeat(groups) + ":", "::");
         }

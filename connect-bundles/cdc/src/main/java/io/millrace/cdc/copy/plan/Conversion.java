@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
  * and hexadecimal digits on all servers. The names are stored in the target.
  */
 public enum Conversion {
-
     NONE,
     /** PostgreSQL cannot store the character NUL. */
     TEXT_WITHOUT_NUL,
@@ -27,10 +26,14 @@ public enum Conversion {
     String toTarget(String value, boolean replace) throws InvalidValueException {
         return switch (this) {
             case NONE, INET -> value;
-            case TEXT_WITHOUT_NUL -> value.indexOf(0) < 0 ? value : replaced(replace, value.replace("\0", ""), "the character NUL");
+            case TEXT_WITHOUT_NUL ->
+                value.indexOf(0) < 0 ? value : replaced(replace, value.replace("\0", ""), "the character NUL");
             case TEMPORAL -> isInvalidDate(value) ? replaced(replace, null, value) : value;
             case ADD_UTC -> isInvalidDate(value) ? replaced(replace, null, value) : value + "+00";
-            case REMOVE_UTC -> isInvalidDate(value) ? replaced(replace, null, value) : value.substring(0, value.length() - "+00".length());
+            case REMOVE_UTC ->
+                isInvalidDate(value)
+                        ? replaced(replace, null, value)
+                        : value.substring(0, value.length() - "+00".length());
             case BOOLEAN_TO_NUMBER -> value.equals("t") ? "1" : "0";
             case FLOAT, DOUBLE -> value;
         };
@@ -44,19 +47,25 @@ public enum Conversion {
             // Adding zero removes the sign of -0, which MariaDB and MySQL do not keep.
             case FLOAT -> Float.toString(Float.parseFloat(value) + 0f);
             case DOUBLE -> Double.toString(Double.parseDouble(value) + 0d);
-            case INET -> value.contains("/") ? value : InetAddress.ofLiteral(value).getHostAddress();
+            case INET ->
+                value.contains("/") ? value : InetAddress.ofLiteral(value).getHostAddress();
         };
     }
 
     private static boolean isInvalidDate(String value) {
         boolean date = value.length() >= 10 && value.charAt(4) == '-';
-        return date ? value.startsWith("0000") || value.startsWith("00", 5) || value.startsWith("00", 8) || value.endsWith("BC")
+        return date
+                ? value.startsWith("0000")
+                        || value.startsWith("00", 5)
+                        || value.startsWith("00", 8)
+                        || value.endsWith("BC")
                 : value.endsWith("infinity") || value.indexOf('-') > 4;
     }
 
     private static String replaced(boolean replace, String replacement, String what) throws InvalidValueException {
         if (!replace) {
-            throw new InvalidValueException("the target cannot store " + what + "; correct the row, or set on.invalid.value=replace");
+            throw new InvalidValueException(
+                    "the target cannot store " + what + "; correct the row, or set on.invalid.value=replace");
         }
         return replacement;
     }

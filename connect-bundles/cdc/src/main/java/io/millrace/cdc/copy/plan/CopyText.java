@@ -29,7 +29,9 @@ public final class CopyText {
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             if (c == '\\' || c == '\t' || c == '\n' || c == '\r') {
-                line.append(value, copied, i).append('\\').append(c == '\t' ? 't' : c == '\n' ? 'n' : c == '\r' ? 'r' : c);
+                line.append(value, copied, i)
+                        .append('\\')
+                        .append(c == '\t' ? 't' : c == '\n' ? 'n' : c == '\r' ? 'r' : c);
                 copied = i + 1;
             }
         }

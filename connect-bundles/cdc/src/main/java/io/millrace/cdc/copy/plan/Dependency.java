@@ -11,7 +11,13 @@ import java.util.List;
  */
 public record Dependency(Kind kind, String name, String create, List<String> labels) {
 
-    public enum Kind { SCHEMA, EXTENSION, TYPE, ENUM, SEQUENCE }
+    public enum Kind {
+        SCHEMA,
+        EXTENSION,
+        TYPE,
+        ENUM,
+        SEQUENCE
+    }
 
     public static Dependency schema(String name) {
         String quoted = Engine.POSTGRESQL.quote(name);

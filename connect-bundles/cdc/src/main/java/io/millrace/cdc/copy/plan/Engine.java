@@ -6,8 +6,9 @@ import java.util.stream.Collectors;
 
 /** A kind of database server. */
 public enum Engine {
-
-    POSTGRESQL, MARIADB, MYSQL;
+    POSTGRESQL,
+    MARIADB,
+    MYSQL;
 
     public String quote(String identifier) {
         String mark = this == POSTGRESQL ? "\"" : "`";
@@ -28,7 +29,9 @@ public enum Engine {
 
     /** Whether the server would store this identifier unchanged. */
     public boolean accepts(String identifier) {
-        return this == POSTGRESQL ? identifier.getBytes(StandardCharsets.UTF_8).length <= 63 : identifier.length() <= 64;
+        return this == POSTGRESQL
+                ? identifier.getBytes(StandardCharsets.UTF_8).length <= 63
+                : identifier.length() <= 64;
     }
 
     /** Shortens a generated name that is too long, and appends a digest to keep it unique. */

@@ -12,15 +12,23 @@ public record Mask(Kind kind, String secret) {
 
     public static final Mask NONE = new Mask(Kind.NONE, "");
 
-    public enum Kind { NONE, EXCLUDE, NULL, REDACT, HASH }
+    public enum Kind {
+        NONE,
+        EXCLUDE,
+        NULL,
+        REDACT,
+        HASH
+    }
 
     public String apply(String value) {
-        return value == null ? null : switch (kind) {
-            case NONE -> value;
-            case EXCLUDE, NULL -> null;
-            case REDACT -> "***";
-            case HASH -> hmac(value);
-        };
+        return value == null
+                ? null
+                : switch (kind) {
+                    case NONE -> value;
+                    case EXCLUDE, NULL -> null;
+                    case REDACT -> "***";
+                    case HASH -> hmac(value);
+                };
     }
 
     /** Returns a value that differs between masks that give different results. */

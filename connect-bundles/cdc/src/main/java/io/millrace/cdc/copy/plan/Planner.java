@@ -18,7 +18,8 @@ public record Planner(Engine source, Engine target, Rules rules) {
 
     /** @return by table id, in the order given */
     public Map<String, Choice> choose(List<SourceTable> all) {
-        List<Rules.ColumnRule> orphans = rules.orphans(all.stream().map(SourceTable::name).toList());
+        List<Rules.ColumnRule> orphans =
+                rules.orphans(all.stream().map(SourceTable::name).toList());
         Map<TableName, TableName> claimed = new HashMap<>();
         Map<String, Choice> choices = new LinkedHashMap<>();
         for (SourceTable table : all) {
@@ -28,7 +29,8 @@ public record Planner(Engine source, Engine target, Rules rules) {
                     TablePlan plan = plan(table);
                     TableName other = claimed.putIfAbsent(plan.target().name(), table.name());
                     if (other != null) {
-                        throw new UnsupportedTableException("it would get the same name in the target as " + other + "; rename or exclude one of them");
+                        throw new UnsupportedTableException("it would get the same name in the target as " + other
+                                + "; rename or exclude one of them");
                     }
                     choices.put(table.id(), new Choice(table, plan, null));
                 } catch (UnsupportedTableException e) {
@@ -40,11 +42,14 @@ public record Planner(Engine source, Engine target, Rules rules) {
     }
 
     /** A table with a masked column may have been renamed to this one. */
-    private void requireNoOrphanedRule(SourceTable table, List<Rules.ColumnRule> orphans) throws UnsupportedTableException {
+    private void requireNoOrphanedRule(SourceTable table, List<Rules.ColumnRule> orphans)
+            throws UnsupportedTableException {
         for (Rules.ColumnRule rule : orphans) {
-            if (table.columns().stream().anyMatch(column -> column.name().equals(rule.column())) && rules.isUnmasked(table.name(), rule.column())) {
-                throw new UnsupportedTableException("the table of the rule for " + rule + " no longer exists, and this table has a column " + rule.column()
-                        + "; correct exclude.columns or mask.columns");
+            if (table.columns().stream().anyMatch(column -> column.name().equals(rule.column()))
+                    && rules.isUnmasked(table.name(), rule.column())) {
+                throw new UnsupportedTableException(
+                        "the table of the rule for " + rule + " no longer exists, and this table has a column "
+                                + rule.column() + "; correct exclude.columns or mask.columns");
             }
         }
     }
@@ -54,7 +59,8 @@ public record Planner(Engine source, Engine target, Rules rules) {
             throw new UnsupportedTableException(table.problem());
         }
         if (target != Engine.POSTGRESQL && (!table.hasRows() || table.lineage().bound() != null)) {
-            throw new UnsupportedTableException("partitioned tables can only be copied to PostgreSQL; exclude the table");
+            throw new UnsupportedTableException(
+                    "partitioned tables can only be copied to PostgreSQL; exclude the table");
         }
         List<Mask> masks = rules.masks(table);
         return new TablePlan(table, new TableDesign(this, table, masks).build(), TablePlan.layout(table, masks));

@@ -18,7 +18,10 @@ public final class RowMapper {
         this.key = plan.target().keyPositions();
         this.masks = rules.masks(plan.source());
         this.replaceInvalidValues = rules.replaceInvalidValues();
-        this.verbatim = columns.size() == masks.size() && columns.stream().allMatch(column -> column.conversion() == Conversion.NONE && column.mask().isEmpty());
+        this.verbatim = columns.size() == masks.size()
+                && columns.stream()
+                        .allMatch(column -> column.conversion() == Conversion.NONE
+                                && column.mask().isEmpty());
     }
 
     /** @param line a row of a snapshot, not yet masked */
@@ -69,8 +72,12 @@ public final class RowMapper {
 
     /** Formats a key for messages, such as {@code (id)=(7)}. */
     public String describe(List<String> keyValues) {
-        return Arrays.stream(key).mapToObj(position -> columns.get(position).name()).collect(Collectors.joining(", ", "(", ")="))
-                + keyValues.stream().map(value -> value == null || value.length() <= 60 ? value : value.substring(0, 60) + "...").collect(Collectors.joining(", ", "(", ")"));
+        return Arrays.stream(key)
+                        .mapToObj(position -> columns.get(position).name())
+                        .collect(Collectors.joining(", ", "(", ")="))
+                + keyValues.stream()
+                        .map(value -> value == null || value.length() <= 60 ? value : value.substring(0, 60) + "...")
+                        .collect(Collectors.joining(", ", "(", ")"));
     }
 
     public String describeSnapshotRow(byte[] line) {
@@ -78,7 +85,9 @@ public final class RowMapper {
     }
 
     public String describeMaskedRow(String[] source) {
-        return describe(Arrays.stream(key).mapToObj(position -> source[columns.get(position).position()]).toList());
+        return describe(Arrays.stream(key)
+                .mapToObj(position -> source[columns.get(position).position()])
+                .toList());
     }
 
     private String[] masked(byte[] line) {

@@ -18,7 +18,12 @@ import java.util.stream.Stream;
  * @param replaceInvalidValues whether a zero date becomes NULL and NUL characters are removed where the target cannot
  *     hold them
  */
-public record Rules(List<String> tables, List<String> excludedTables, Map<String, String> renames, List<ColumnRule> columns, boolean replaceInvalidValues) {
+public record Rules(
+        List<String> tables,
+        List<String> excludedTables,
+        Map<String, String> renames,
+        List<ColumnRule> columns,
+        boolean replaceInvalidValues) {
 
     private static final String ALL = ".*";
 
@@ -35,22 +40,26 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
     }
 
     public boolean selects(TableName name, List<TableName> ancestors) {
-        List<TableName> family = Stream.concat(Stream.of(name), ancestors.stream()).toList();
+        List<TableName> family =
+                Stream.concat(Stream.of(name), ancestors.stream()).toList();
         Predicate<String> fits = pattern -> family.stream().anyMatch(member -> matches(pattern, member));
-        return (tables.isEmpty() || tables.stream().anyMatch(fits)) && excludedTables.stream().noneMatch(fits);
+        return (tables.isEmpty() || tables.stream().anyMatch(fits))
+                && excludedTables.stream().noneMatch(fits);
     }
 
     /**
      * @return one mask for each column
      * @throws UnsupportedTableException if a rule's column is missing: after a rename it would be copied unmasked
      */
-    public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames) throws UnsupportedTableException {
+    public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames)
+            throws UnsupportedTableException {
         List<Mask> masks = new ArrayList<>(Collections.nCopies(columnNames.size(), Mask.NONE));
         for (ColumnRule rule : columns) {
             if (rule.appliesTo(name, ancestors)) {
                 int position = columnNames.indexOf(rule.column());
                 if (position < 0) {
-                    throw new UnsupportedTableException("it has no stored column " + rule.column() + " to exclude or mask; correct exclude.columns or mask.columns");
+                    throw new UnsupportedTableException("it has no stored column " + rule.column()
+                            + " to exclude or mask; correct exclude.columns or mask.columns");
                 }
                 masks.set(position, rule.mask());
             }
@@ -59,12 +68,16 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
     }
 
     public List<Mask> masks(SourceTable table) throws UnsupportedTableException {
-        return masks(table.name(), table.lineage().ancestors(), table.loggedColumns().stream().map(SourceTable.Column::name).toList());
+        return masks(
+                table.name(),
+                table.lineage().ancestors(),
+                table.loggedColumns().stream().map(SourceTable.Column::name).toList());
     }
 
     /** Whether the column reaches the target unchanged. */
     boolean isUnmasked(TableName name, String column) {
-        return columns.stream().noneMatch(rule -> names(rule.table(), name) && rule.column().equals(column));
+        return columns.stream()
+                .noneMatch(rule -> names(rule.table(), name) && rule.column().equals(column));
     }
 
     TableName targetName(TableName source, Engine target) {
@@ -76,7 +89,9 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
             return new TableName("", renamed == null ? source.name() : renamed);
         }
         int dot = renamed == null ? -1 : renamed.indexOf('.');
-        return new TableName(dot < 0 ? schema : renamed.substring(0, dot), renamed == null ? source.name() : renamed.substring(dot + 1));
+        return new TableName(
+                dot < 0 ? schema : renamed.substring(0, dot),
+                renamed == null ? source.name() : renamed.substring(dot + 1));
     }
 
     /** Returns one sentence for each rule that matches none of these tables. */
@@ -88,12 +103,16 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
         check.accept("tables", tables);
         check.accept("exclude.tables", excludedTables);
         check.accept("rename", renames.keySet());
-        orphans(all).forEach(rule -> unmatched.add("the rule for the column " + rule + ": the source has no table " + rule.table()));
+        orphans(all)
+                .forEach(rule ->
+                        unmatched.add("the rule for the column " + rule + ": the source has no table " + rule.table()));
         return unmatched;
     }
 
     List<ColumnRule> orphans(List<TableName> all) {
-        return columns.stream().filter(rule -> all.stream().noneMatch(table -> names(rule.table(), table))).toList();
+        return columns.stream()
+                .filter(rule -> all.stream().noneMatch(table -> names(rule.table(), table)))
+                .toList();
     }
 
     private static boolean names(String written, TableName table) {

@@ -11,8 +11,18 @@ import java.util.List;
  * @param dependencies in the order in which they can be created
  * @param problem      why its changes cannot be read, with the fix; null if they can
  */
-public record SourceTable(String id, TableName name, List<Column> columns, List<String> key, List<String> identity, List<Constraint> constraints,
-        List<ForeignKey> foreignKeys, List<Dependency> dependencies, Lineage lineage, Storage storage, String problem) {
+public record SourceTable(
+        String id,
+        TableName name,
+        List<Column> columns,
+        List<String> key,
+        List<String> identity,
+        List<Constraint> constraints,
+        List<ForeignKey> foreignKeys,
+        List<Dependency> dependencies,
+        Lineage lineage,
+        Storage storage,
+        String problem) {
 
     /**
      * Components that do not apply are null.
@@ -26,8 +36,17 @@ public record SourceTable(String id, TableName name, List<Column> columns, List<
      * @param generated    the clause that generates its values from other columns
      * @param automatic    the clause that numbers or stamps it: identity, AUTO_INCREMENT or ON UPDATE
      */
-    public record Column(String id, String name, String type, String baseType, String logType, String collation, boolean notNull, String defaultValue,
-            String generated, String automatic) {}
+    public record Column(
+            String id,
+            String name,
+            String type,
+            String baseType,
+            String logType,
+            String collation,
+            boolean notNull,
+            String defaultValue,
+            String generated,
+            String automatic) {}
 
     /**
      * An index or a constraint other than a foreign key.
@@ -38,11 +57,18 @@ public record SourceTable(String id, TableName name, List<Column> columns, List<
      */
     public record Constraint(String name, Kind kind, List<String> columns, boolean plain, String definition) {
 
-        public enum Kind { PRIMARY_KEY, UNIQUE, OTHER_CONSTRAINT, UNIQUE_INDEX, INDEX }
+        public enum Kind {
+            PRIMARY_KEY,
+            UNIQUE,
+            OTHER_CONSTRAINT,
+            UNIQUE_INDEX,
+            INDEX
+        }
     }
 
     /** @param options such as {@code ON DELETE CASCADE}, in the source's dialect */
-    public record ForeignKey(String name, List<String> columns, TableName referenced, List<String> referencedColumns, String options) {}
+    public record ForeignKey(
+            String name, List<String> columns, TableName referenced, List<String> referencedColumns, String options) {}
 
     /**
      * Partitioning and inheritance on PostgreSQL.

@@ -63,8 +63,10 @@ final class TableDesign {
         if (engine == Engine.POSTGRESQL) {
             dependencies.add(Dependency.schema(name.schema()));
             dependencies.addAll(table.dependencies());
-            List<TableName> parents = table.lineage().parents().stream().map(this::targetName).toList();
-            lineage = new SourceTable.Lineage(parents, List.of(), table.lineage().bound(), table.lineage().partitionKey());
+            List<TableName> parents =
+                    table.lineage().parents().stream().map(this::targetName).toList();
+            lineage = new SourceTable.Lineage(
+                    parents, List.of(), table.lineage().bound(), table.lineage().partitionKey());
         }
         return new TargetTable(name, columns, table.key(), steps, foreignKeys, dependencies, lineage, warnings);
     }
@@ -74,12 +76,23 @@ final class TableDesign {
         boolean inKey = table.key().contains(column.name());
         if (mask.kind() != Mask.Kind.NONE) {
             if (inKey) {
-                throw new UnsupportedTableException("column " + column.name() + " is part of the key, so it cannot be excluded or masked");
+                throw new UnsupportedTableException(
+                        "column " + column.name() + " is part of the key, so it cannot be excluded or masked");
             }
             altered.add(column.name());
             if (mask.kind() != Mask.Kind.EXCLUDE) {
-                TargetType type = mask.kind() == Mask.Kind.NULL ? TargetType.of(column, false, planner.source(), engine) : TargetType.text(engine);
-                columns.add(new TargetTable.Column(column.id(), column.name(), type.sql(), type.baseType(), "", position, Conversion.NONE, mask.signature()));
+                TargetType type = mask.kind() == Mask.Kind.NULL
+                        ? TargetType.of(column, false, planner.source(), engine)
+                        : TargetType.text(engine);
+                columns.add(new TargetTable.Column(
+                        column.id(),
+                        column.name(),
+                        type.sql(),
+                        type.baseType(),
+                        "",
+                        position,
+                        Conversion.NONE,
+                        mask.signature()));
             }
             return;
         }
@@ -90,8 +103,10 @@ final class TableDesign {
         }
         TargetType type = TargetType.of(column, inKey, planner.source(), engine);
         boolean generates = sameKind && column.generated() != null && (position < 0 || !inKey);
-        boolean mayBecomeNull = planner.rules().replaceInvalidValues() && !inKey
-                && Set.of(Conversion.TEMPORAL, Conversion.ADD_UTC, Conversion.REMOVE_UTC).contains(type.conversion());
+        boolean mayBecomeNull = planner.rules().replaceInvalidValues()
+                && !inKey
+                && Set.of(Conversion.TEMPORAL, Conversion.ADD_UTC, Conversion.REMOVE_UTC)
+                        .contains(type.conversion());
         boolean notNull = column.notNull() && !mayBecomeNull;
         String options = collation(column) + (generates ? " " + column.generated() : "");
         if (engine == Engine.POSTGRESQL) {
@@ -100,7 +115,15 @@ final class TableDesign {
             options += notNull ? " NOT NULL" : " NULL";
             addMysqlAttributes(column, type, options);
         }
-        columns.add(new TargetTable.Column(column.id(), column.name(), type.sql(), type.baseType(), options, generates ? -1 : position, type.conversion(), ""));
+        columns.add(new TargetTable.Column(
+                column.id(),
+                column.name(),
+                type.sql(),
+                type.baseType(),
+                options,
+                generates ? -1 : position,
+                type.conversion(),
+                ""));
     }
 
     private String collation(SourceTable.Column column) {
@@ -111,15 +134,31 @@ final class TableDesign {
     private void addPostgresAttributes(SourceTable.Column column, TargetType type, boolean notNull) {
         String alterColumn = alter + "ALTER COLUMN " + engine.quote(column.name());
         if (notNull) {
-            steps.add(new Step("NOT NULL of " + column.name(), Phase.BEFORE_ROWS, alterColumn + " SET NOT NULL", alterColumn + " DROP NOT NULL"));
+            steps.add(new Step(
+                    "NOT NULL of " + column.name(),
+                    Phase.BEFORE_ROWS,
+                    alterColumn + " SET NOT NULL",
+                    alterColumn + " DROP NOT NULL"));
         }
         String value = defaultValue(column, type);
         if (value != null) {
-            steps.add(new Step("default of " + column.name(), Phase.BEFORE_ROWS, alterColumn + " SET DEFAULT " + value, alterColumn + " DROP DEFAULT"));
+            steps.add(new Step(
+                    "default of " + column.name(),
+                    Phase.BEFORE_ROWS,
+                    alterColumn + " SET DEFAULT " + value,
+                    alterColumn + " DROP DEFAULT"));
         }
-        String identity = sameKind ? column.automatic() : isNumbered(column) && type.sql().matches("smallint|integer|bigint") ? "GENERATED BY DEFAULT AS IDENTITY" : null;
+        String identity = sameKind
+                ? column.automatic()
+                : isNumbered(column) && type.sql().matches("smallint|integer|bigint")
+                        ? "GENERATED BY DEFAULT AS IDENTITY"
+                        : null;
         if (identity != null) {
-            steps.add(new Step("identity of " + column.name(), Phase.BEFORE_ROWS, alterColumn + " ADD " + identity, alterColumn + " DROP IDENTITY IF EXISTS"));
+            steps.add(new Step(
+                    "identity of " + column.name(),
+                    Phase.BEFORE_ROWS,
+                    alterColumn + " ADD " + identity,
+                    alterColumn + " DROP IDENTITY IF EXISTS"));
         } else if (column.automatic() != null) {
             warnings.add(column.automatic() + " of " + column.name() + " is not copied");
         }
@@ -132,14 +171,19 @@ final class TableDesign {
             String modify = alter + "MODIFY " + engine.quote(column.name()) + " " + type.sql() + options;
             // The table is created with its primary key, which AUTO_INCREMENT needs; any other index comes later.
             boolean needsIndex = isNumbered(column) && table.key().indexOf(column.name()) != 0;
-            steps.add(new Step("default of " + column.name(), needsIndex ? Phase.AFTER_ROWS : Phase.BEFORE_ROWS,
-                    modify + (value == null ? "" : " DEFAULT " + value) + (automatic == null ? "" : " " + automatic), modify));
+            steps.add(new Step(
+                    "default of " + column.name(),
+                    needsIndex ? Phase.AFTER_ROWS : Phase.BEFORE_ROWS,
+                    modify + (value == null ? "" : " DEFAULT " + value) + (automatic == null ? "" : " " + automatic),
+                    modify));
         }
     }
 
     private boolean isNumbered(SourceTable.Column column) {
         return planner.source() == Engine.POSTGRESQL
-                ? column.automatic() != null || (column.defaultValue() != null && column.defaultValue().startsWith("nextval("))
+                ? column.automatic() != null
+                        || (column.defaultValue() != null
+                                && column.defaultValue().startsWith("nextval("))
                 : "AUTO_INCREMENT".equals(column.automatic());
     }
 
@@ -153,9 +197,13 @@ final class TableDesign {
         if (NUMBER.matcher(value).matches() || value.matches("true|false|b'[01]+'")) {
             return value;
         } else if (text.matches() && !binary && !value.startsWith("'0000-")) {
-            return engine == Engine.MYSQL && type.baseType().endsWith("text") ? "(" + text.group(1) + ")" : text.group(1);
+            return engine == Engine.MYSQL && type.baseType().endsWith("text")
+                    ? "(" + text.group(1) + ")"
+                    : text.group(1);
         } else if (NOW.matcher(value).matches()) {
-            return planner.source() == Engine.POSTGRESQL ? "CURRENT_TIMESTAMP(6)" : engine == Engine.POSTGRESQL ? "CURRENT_TIMESTAMP" : value;
+            return planner.source() == Engine.POSTGRESQL
+                    ? "CURRENT_TIMESTAMP(6)"
+                    : engine == Engine.POSTGRESQL ? "CURRENT_TIMESTAMP" : value;
         }
         warnings.add("default of " + column.name() + " is not copied: " + value);
         return null;
@@ -164,8 +212,11 @@ final class TableDesign {
     private void addConstraint(Constraint constraint) {
         Constraint.Kind kind = constraint.kind();
         boolean unique = kind != Constraint.Kind.INDEX && kind != Constraint.Kind.OTHER_CONSTRAINT;
-        boolean key = unique && constraint.plain() && Set.copyOf(constraint.columns()).equals(Set.copyOf(table.key()));
-        String description = (kind == Constraint.Kind.INDEX || kind == Constraint.Kind.UNIQUE_INDEX ? "index " : "constraint ") + constraint.name();
+        boolean key =
+                unique && constraint.plain() && Set.copyOf(constraint.columns()).equals(Set.copyOf(table.key()));
+        String description =
+                (kind == Constraint.Kind.INDEX || kind == Constraint.Kind.UNIQUE_INDEX ? "index " : "constraint ")
+                        + constraint.name();
         if (constraint.columns().stream().anyMatch(altered::contains)) {
             warnings.add(description + " is not copied: it refers to a column that is excluded or masked");
             return;
@@ -180,17 +231,38 @@ final class TableDesign {
         Phase phase = key ? Phase.KEY : Phase.AFTER_ROWS;
         if (engine != Engine.POSTGRESQL) {
             boolean primary = kind == Constraint.Kind.PRIMARY_KEY;
-            String what = primary ? "PRIMARY KEY" : kind == Constraint.Kind.OTHER_CONSTRAINT ? "CONSTRAINT " + own : "INDEX " + own;
-            steps.add(new Step(description, phase, alter + "ADD " + (definition != null ? definition : (unique && !primary ? "UNIQUE " : "") + what + " " + list),
-                    alter + "DROP " + (definition == null ? what : primary ? what : what.replace(own, engine.quote(constraint.name())))));
+            String what = primary
+                    ? "PRIMARY KEY"
+                    : kind == Constraint.Kind.OTHER_CONSTRAINT ? "CONSTRAINT " + own : "INDEX " + own;
+            steps.add(new Step(
+                    description,
+                    phase,
+                    alter + "ADD "
+                            + (definition != null
+                                    ? definition
+                                    : (unique && !primary ? "UNIQUE " : "") + what + " " + list),
+                    alter + "DROP "
+                            + (definition == null
+                                    ? what
+                                    : primary ? what : what.replace(own, engine.quote(constraint.name())))));
         } else if (kind == Constraint.Kind.INDEX || kind == Constraint.Kind.UNIQUE_INDEX) {
-            steps.add(new Step(description, phase, "CREATE " + (unique ? "UNIQUE " : "") + "INDEX " + own + " ON " + engine.quote(name) + " "
-                    + (definition == null ? list : definition), "DROP INDEX IF EXISTS " + engine.quote(name.schema()) + "." + own));
+            steps.add(new Step(
+                    description,
+                    phase,
+                    "CREATE " + (unique ? "UNIQUE " : "") + "INDEX " + own + " ON " + engine.quote(name) + " "
+                            + (definition == null ? list : definition),
+                    "DROP INDEX IF EXISTS " + engine.quote(name.schema()) + "." + own));
         } else {
             // A child's check must have the name of its parent's.
-            String constraintName = definition != null && definition.startsWith("CHECK") ? engine.quote(constraint.name()) : own;
-            steps.add(new Step(description, phase, alter + "ADD CONSTRAINT " + constraintName + " "
-                    + (definition != null ? definition : (kind == Constraint.Kind.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ") + list),
+            String constraintName =
+                    definition != null && definition.startsWith("CHECK") ? engine.quote(constraint.name()) : own;
+            steps.add(new Step(
+                    description,
+                    phase,
+                    alter + "ADD CONSTRAINT " + constraintName + " "
+                            + (definition != null
+                                    ? definition
+                                    : (kind == Constraint.Kind.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ") + list),
                     alter + "DROP CONSTRAINT IF EXISTS " + constraintName));
         }
     }
@@ -198,23 +270,37 @@ final class TableDesign {
     private void addForeignKey(SourceTable.ForeignKey key) {
         Rules rules = planner.rules();
         String description = "foreign key " + key.name();
-        boolean otherDatabase = planner.source() != Engine.POSTGRESQL && !key.referenced().schema().isEmpty();
-        if (otherDatabase || !rules.selects(key.referenced(), List.of()) || key.columns().stream().anyMatch(altered::contains)
+        boolean otherDatabase = planner.source() != Engine.POSTGRESQL
+                && !key.referenced().schema().isEmpty();
+        if (otherDatabase
+                || !rules.selects(key.referenced(), List.of())
+                || key.columns().stream().anyMatch(altered::contains)
                 || !key.referencedColumns().stream().allMatch(column -> rules.isUnmasked(key.referenced(), column))) {
             warnings.add(description + " is not copied: it refers to something that is excluded or masked");
             return;
         }
-        String options = sameKind ? key.options() : ACTION.matcher(key.options()).results().map(found -> found.group()).collect(Collectors.joining(" "));
+        String options = sameKind
+                ? key.options()
+                : ACTION.matcher(key.options())
+                        .results()
+                        .map(found -> found.group())
+                        .collect(Collectors.joining(" "));
         String own = engine.quote(engine.shorten(key.name()));
-        foreignKeys.add(new Step(description, Phase.AFTER_ROWS, alter + "ADD CONSTRAINT " + own + " FOREIGN KEY (" + engine.quote(key.columns()) + ") REFERENCES "
-                + engine.quote(targetName(key.referenced())) + " (" + engine.quote(key.referencedColumns()) + ") " + options,
+        foreignKeys.add(new Step(
+                description,
+                Phase.AFTER_ROWS,
+                alter + "ADD CONSTRAINT " + own + " FOREIGN KEY (" + engine.quote(key.columns()) + ") REFERENCES "
+                        + engine.quote(targetName(key.referenced())) + " (" + engine.quote(key.referencedColumns())
+                        + ") " + options,
                 alter + (engine == Engine.POSTGRESQL ? "DROP CONSTRAINT IF EXISTS " : "DROP FOREIGN KEY ") + own));
     }
 
     /** On PostgreSQL the indexes of all tables of a schema share one namespace. */
     private String ownName(String original) {
-        boolean keeps = engine != Engine.POSTGRESQL || (sameKind && name.name().equals(table.name().name()));
-        return engine.quote(engine.shorten(keeps ? original : name.name() + "_" + (original.equals("PRIMARY") ? "pkey" : original)));
+        boolean keeps = engine != Engine.POSTGRESQL
+                || (sameKind && name.name().equals(table.name().name()));
+        return engine.quote(engine.shorten(
+                keeps ? original : name.name() + "_" + (original.equals("PRIMARY") ? "pkey" : original)));
     }
 
     private TableName targetName(TableName source) {
@@ -223,7 +309,8 @@ final class TableDesign {
 
     private void requireName(String identifier) throws UnsupportedTableException {
         if (!engine.accepts(identifier)) {
-            throw new UnsupportedTableException("the name " + identifier + " is too long for the target; rename or exclude it");
+            throw new UnsupportedTableException(
+                    "the name " + identifier + " is too long for the target; rename or exclude it");
         }
     }
 }

@@ -17,13 +17,20 @@ public record TablePlan(SourceTable source, TargetTable target, String layout) {
         SourceTable.Storage before = source.storage();
         SourceTable.Storage after = next.source.storage();
         boolean rewritten = before.file() != after.file() && before.columns() != after.columns();
-        return rewritten || before.publication() != after.publication() || !layout.equals(next.layout) || !target.columns().equals(next.target.columns())
-                || !target.key().equals(next.target.key()) || !typesOnlyGrew(next) || (!source.hasRows() && !target.equals(next.target));
+        return rewritten
+                || before.publication() != after.publication()
+                || !layout.equals(next.layout)
+                || !target.columns().equals(next.target.columns())
+                || !target.key().equals(next.target.key())
+                || !typesOnlyGrew(next)
+                || (!source.hasRows() && !target.equals(next.target));
     }
 
     private boolean typesOnlyGrew(TablePlan next) {
         return source.dependencies().stream().allMatch(old -> switch (old.kind()) {
-            case ENUM -> next.source.dependencies().stream().anyMatch(now -> now.name().equals(old.name()) && keepsLabels(old, now));
+            case ENUM ->
+                next.source.dependencies().stream()
+                        .anyMatch(now -> now.name().equals(old.name()) && keepsLabels(old, now));
             case TYPE -> next.source.dependencies().contains(old);
             case SCHEMA, EXTENSION, SEQUENCE -> true;
         });
@@ -35,17 +42,32 @@ public record TablePlan(SourceTable source, TargetTable target, String layout) {
 
     /** The target's columns that the next plan no longer has. */
     public List<String> columnsDroppedBy(TablePlan next) {
-        Set<String> kept = next.source.columns().stream().map(SourceTable.Column::id).collect(Collectors.toSet());
-        return target.columns().stream().filter(column -> !kept.contains(column.id())).map(TargetTable.Column::name).toList();
+        Set<String> kept =
+                next.source.columns().stream().map(SourceTable.Column::id).collect(Collectors.toSet());
+        return target.columns().stream()
+                .filter(column -> !kept.contains(column.id()))
+                .map(TargetTable.Column::name)
+                .toList();
     }
 
     /** @param columns name and log type of each logged column */
     public static String layout(TableName name, List<String> columns, List<String> identity, List<Mask> masks) {
-        return Digest.of(Stream.of(List.of(name.schema(), name.name()), columns, identity, masks.stream().map(Mask::signature).toList())
-                .map(part -> String.join("\0", part)).collect(Collectors.joining("\0\0")));
+        return Digest.of(Stream.of(
+                        List.of(name.schema(), name.name()),
+                        columns,
+                        identity,
+                        masks.stream().map(Mask::signature).toList())
+                .map(part -> String.join("\0", part))
+                .collect(Collectors.joining("\0\0")));
     }
 
     public static String layout(SourceTable table, List<Mask> masks) {
-        return layout(table.name(), table.loggedColumns().stream().map(column -> column.name() + " " + column.logType()).toList(), table.identity(), masks);
+        return layout(
+                table.name(),
+                table.loggedColumns().stream()
+                        .map(column -> column.name() + " " + column.logType())
+                        .toList(),
+                table.identity(),
+                masks);
     }
 }

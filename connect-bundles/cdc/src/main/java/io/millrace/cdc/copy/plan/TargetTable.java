@@ -8,8 +8,15 @@ import java.util.List;
  * @param foreignKeys added at cutover
  * @param warnings    the features of the source table that this table lacks
  */
-public record TargetTable(TableName name, List<Column> columns, List<String> key, List<Step> steps, List<Step> foreignKeys, List<Dependency> dependencies,
-        SourceTable.Lineage lineage, List<String> warnings) {
+public record TargetTable(
+        TableName name,
+        List<Column> columns,
+        List<String> key,
+        List<Step> steps,
+        List<Step> foreignKeys,
+        List<Dependency> dependencies,
+        SourceTable.Lineage lineage,
+        List<String> warnings) {
 
     /**
      * @param id       the id of the source column
@@ -17,7 +24,15 @@ public record TargetTable(TableName name, List<Column> columns, List<String> key
      * @param position in a row of the source; -1 if the target generates the value
      * @param mask     identifies the mask; empty if there is none
      */
-    public record Column(String id, String name, String type, String baseType, String options, int position, Conversion conversion, String mask) {}
+    public record Column(
+            String id,
+            String name,
+            String type,
+            String baseType,
+            String options,
+            int position,
+            Conversion conversion,
+            String mask) {}
 
     /**
      * A statement that completes the table.
@@ -27,7 +42,11 @@ public record TargetTable(TableName name, List<Column> columns, List<String> key
     public record Step(String description, Phase phase, String sql, String undo) {}
 
     /** Only a failure to create the key stops the table; other failures are warnings. */
-    public enum Phase { BEFORE_ROWS, KEY, AFTER_ROWS }
+    public enum Phase {
+        BEFORE_ROWS,
+        KEY,
+        AFTER_ROWS
+    }
 
     /** The columns that the copy writes, in the order of a target row. */
     public List<Column> writtenColumns() {

@@ -18,9 +18,12 @@ record TargetType(String sql, String baseType, Conversion conversion) {
     }
 
     /** Returns the same type for the same engine, and otherwise the closest lossless type. */
-    static TargetType of(SourceTable.Column column, boolean inKey, Engine source, Engine target) throws UnsupportedTableException {
+    static TargetType of(SourceTable.Column column, boolean inKey, Engine source, Engine target)
+            throws UnsupportedTableException {
         if (source == Engine.POSTGRESQL ? target == source : target != Engine.POSTGRESQL) {
-            return source == target ? new TargetType(column.type(), column.baseType(), Conversion.NONE) : betweenMariadbAndMysql(column);
+            return source == target
+                    ? new TargetType(column.type(), column.baseType(), Conversion.NONE)
+                    : betweenMariadbAndMysql(column);
         }
         return target == Engine.POSTGRESQL ? toPostgres(column) : toMysql(column, inKey);
     }
@@ -55,20 +58,40 @@ record TargetType(String sql, String baseType, Conversion conversion) {
             case "timestamp" -> of("timestamptz" + (arguments.isEmpty() ? "(0)" : arguments), Conversion.ADD_UTC);
             // TIME goes from -838 to 838 hours.
             case "time" -> of("interval", Conversion.TEMPORAL);
-            case "char", "varchar" -> of(arguments.equals("(0)") ? "text" : "varchar" + arguments, Conversion.TEXT_WITHOUT_NUL);
+            case "char", "varchar" ->
+                of(arguments.equals("(0)") ? "text" : "varchar" + arguments, Conversion.TEXT_WITHOUT_NUL);
             case "tinytext", "text", "mediumtext", "longtext", "enum", "set" -> of("text", Conversion.TEXT_WITHOUT_NUL);
             case "json" -> of("json");
             case "uuid" -> of("uuid");
             case "inet4", "inet6" -> of("inet", Conversion.INET);
-            case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob", "geometry", "point", "linestring", "polygon", "multipoint",
-                    "multilinestring", "multipolygon", "geometrycollection", "geomcollection" -> of("bytea");
-            default -> throw new UnsupportedTableException("column " + column.name() + " has the type " + column.type() + ", which cannot be copied; exclude the table");
+            case "binary",
+                    "varbinary",
+                    "tinyblob",
+                    "blob",
+                    "mediumblob",
+                    "longblob",
+                    "geometry",
+                    "point",
+                    "linestring",
+                    "polygon",
+                    "multipoint",
+                    "multilinestring",
+                    "multipolygon",
+                    "geometrycollection",
+                    "geomcollection" -> of("bytea");
+            default ->
+                throw new UnsupportedTableException("column " + column.name() + " has the type " + column.type()
+                        + ", which cannot be copied; exclude the table");
         };
     }
 
     private static TargetType toMysql(SourceTable.Column column, boolean inKey) {
         String arguments = arguments(column);
-        int[] numbers = arguments.isEmpty() ? new int[0] : Arrays.stream(arguments.substring(1, arguments.length() - 1).split(",")).mapToInt(Integer::parseInt).toArray();
+        int[] numbers = arguments.isEmpty()
+                ? new int[0]
+                : Arrays.stream(arguments.substring(1, arguments.length() - 1).split(","))
+                        .mapToInt(Integer::parseInt)
+                        .toArray();
         // A key cannot be a LONGTEXT. A row whose key is longer is rejected and shown in the status.
         TargetType text = of(inKey ? "varchar(255)" : "longtext");
         return switch (column.baseType()) {
@@ -76,7 +99,10 @@ record TargetType(String sql, String baseType, Conversion conversion) {
             case "int2" -> of("smallint");
             case "int4" -> of("int");
             case "int8" -> of("bigint");
-            case "numeric" -> numbers.length == 2 && numbers[0] <= 65 && numbers[1] >= 0 && numbers[1] <= Math.min(30, numbers[0]) ? of("decimal" + arguments) : text;
+            case "numeric" ->
+                numbers.length == 2 && numbers[0] <= 65 && numbers[1] >= 0 && numbers[1] <= Math.min(30, numbers[0])
+                        ? of("decimal" + arguments)
+                        : text;
             case "float4" -> of("float", Conversion.FLOAT);
             case "float8" -> of("double", Conversion.DOUBLE);
             case "date" -> of("date", Conversion.TEMPORAL);

@@ -55,7 +55,7 @@ final class PgOutput {
                 }
             }
             // Origins and type names.
-            case 'O', 'Y' -> { }
+            case 'O', 'Y' -> {}
             default -> throw new SQLException("the server sent the unknown replication message " + (char) type);
         }
     }
@@ -75,7 +75,17 @@ final class PgOutput {
         }
         try {
             List<Mask> masks = rules.masks(name, rules.columns().isEmpty() ? List.of() : ancestors.of(id), names);
-            relations.put(oid, new Relation(id, TablePlan.layout(name, columns, identity.stream().mapToObj(names::get).toList(), masks), masks, identity));
+            relations.put(
+                    oid,
+                    new Relation(
+                            id,
+                            TablePlan.layout(
+                                    name,
+                                    columns,
+                                    identity.stream().mapToObj(names::get).toList(),
+                                    masks),
+                            masks,
+                            identity));
         } catch (UnsupportedTableException _) {
             relations.put(oid, new Relation(id, "", null, identity));
         }
@@ -131,7 +141,8 @@ final class PgOutput {
     }
 
     private static String text(ByteBuffer message, int length) {
-        String text = new String(message.array(), message.arrayOffset() + message.position(), length, StandardCharsets.UTF_8);
+        String text =
+                new String(message.array(), message.arrayOffset() + message.position(), length, StandardCharsets.UTF_8);
         message.position(message.position() + length);
         return text;
     }

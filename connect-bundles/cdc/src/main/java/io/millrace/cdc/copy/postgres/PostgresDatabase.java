@@ -22,9 +22,10 @@ import org.postgresql.copy.CopyOut;
 public final class PostgresDatabase implements Database {
 
     private static final String SESSION = """
-            SET TimeZone = 'UTC'; SET IntervalStyle = 'postgres'; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET lc_monetary = 'C';
-            SET xmloption = 'content'; SET standard_conforming_strings = on; SET array_nulls = on; SET search_path = ''; SET row_security = off; SET jit = off;
-            SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET default_transaction_isolation = 'read committed'""";
+        SET TimeZone = 'UTC'; SET IntervalStyle = 'postgres'; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET lc_monetary = 'C';
+        SET xmloption = 'content'; SET standard_conforming_strings = on; SET array_nulls = on; SET search_path = ''; SET row_security = off; SET jit = off;
+        SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET default_transaction_isolation = 'read committed'\
+        """;
 
     final boolean setsReplicaIdentity;
     private final String server;
@@ -40,7 +41,15 @@ public final class PostgresDatabase implements Database {
         Map<String, String> options = new HashMap<>(DatabaseUrl.parse(url));
         server = options.remove("database.hostname") + ":" + options.remove("database.port");
         database = options.remove("database.dbname");
-        properties.putAll(Map.of("ApplicationName", "Millrace copy", "tcpKeepAlive", "true", "binaryTransfer", "false", "loginTimeout", "20"));
+        properties.putAll(Map.of(
+                "ApplicationName",
+                "Millrace copy",
+                "tcpKeepAlive",
+                "true",
+                "binaryTransfer",
+                "false",
+                "loginTimeout",
+                "20"));
         options.forEach((name, value) -> properties.put(name.substring(name.indexOf('.') + 1), value));
     }
 
@@ -79,14 +88,18 @@ public final class PostgresDatabase implements Database {
     /** A promoted standby has another timeline, and may lack the end of its predecessor's log. */
     static String identity(Sql sql) throws SQLException {
         return sql.text("""
-                SELECT system_identifier || '/' || (SELECT oid FROM pg_database WHERE datname = current_database())
-                  || '/' || CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END
-                FROM pg_control_system()""");
+            SELECT system_identifier || '/' || (SELECT oid FROM pg_database WHERE datname = current_database())
+              || '/' || CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END
+            FROM pg_control_system()\
+            """);
     }
 
     static void copyOut(Sql sql, TableName table, List<String> columns, RowSink rows) throws SQLException {
-        CopyOut copy = sql.connection().unwrap(PGConnection.class).getCopyAPI()
-                .copyOut("COPY " + Engine.POSTGRESQL.quote(table) + " (" + Engine.POSTGRESQL.quote(columns) + ") TO STDOUT");
+        CopyOut copy = sql.connection()
+                .unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyOut("COPY " + Engine.POSTGRESQL.quote(table) + " (" + Engine.POSTGRESQL.quote(columns)
+                        + ") TO STDOUT");
         try {
             for (byte[] line = copy.readFromCopy(); line != null; line = copy.readFromCopy()) {
                 rows.accept(line);

@@ -27,9 +27,19 @@ final class PostgresLog implements ChangeLog {
         try {
             // Without automatic flushes the slot never passes the stored position, so a slot that is ahead of it is not
             // the same slot.
-            stream = replication.connection().unwrap(PGConnection.class).getReplicationAPI().replicationStream().logical().withSlotName(name)
-                    .withSlotOption("proto_version", 1).withSlotOption("publication_names", name).withStartPosition(LogSequenceNumber.valueOf(position))
-                    .withStatusInterval(1, TimeUnit.SECONDS).withAutomaticFlush(false).start();
+            stream = replication
+                    .connection()
+                    .unwrap(PGConnection.class)
+                    .getReplicationAPI()
+                    .replicationStream()
+                    .logical()
+                    .withSlotName(name)
+                    .withSlotOption("proto_version", 1)
+                    .withSlotOption("publication_names", name)
+                    .withStartPosition(LogSequenceNumber.valueOf(position))
+                    .withStatusInterval(1, TimeUnit.SECONDS)
+                    .withAutomaticFlush(false)
+                    .start();
         } catch (SQLException e) {
             replication.close();
             throw e;

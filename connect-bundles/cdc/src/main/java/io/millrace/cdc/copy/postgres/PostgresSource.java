@@ -31,26 +31,41 @@ final class PostgresSource implements Source {
 
     private static final String OBJECT_IN_USE = "55006";
     private static final String OMISSIONS = """
-            SELECT kind, string_agg(name, ', ' ORDER BY name) FROM (
-              SELECT CASE c.relkind WHEN 'v' THEN 'views' WHEN 'm' THEN 'materialized views' ELSE 'foreign tables' END AS kind, c.oid::regclass::text AS name,
-                c.relnamespace AS namespace, c.oid FROM pg_class c WHERE c.relkind IN ('v', 'm', 'f')
-              UNION ALL SELECT 'functions', proname, pronamespace, oid FROM pg_proc
-              UNION ALL SELECT DISTINCT 'triggers on', c.oid::regclass::text, c.relnamespace, c.oid FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal
-              UNION ALL SELECT 'rules on', oid::regclass::text, relnamespace, oid FROM pg_class WHERE relhasrules AND relkind IN ('r', 'p')
-              UNION ALL SELECT 'row-level security of', oid::regclass::text, relnamespace, oid FROM pg_class WHERE relrowsecurity) o
-              JOIN pg_namespace n ON n.oid = o.namespace
-            WHERE %s AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype = 'e') GROUP BY kind
-            UNION ALL SELECT 'large objects', count(*)::text FROM pg_largeobject_metadata HAVING count(*) > 0 ORDER BY 1""".formatted(PostgresCatalog.USER_SCHEMAS);
-    private static final String SCHEMA_VERSION = Stream.of("pg_class", "pg_attribute", "pg_attrdef", "pg_constraint", "pg_index", "pg_inherits", "pg_enum", "pg_type",
-            "pg_namespace", "pg_publication_rel", "pg_sequence", "pg_auth_members")
-            .map(catalog -> "(SELECT count(*) || ':' || coalesce(sum(xmin::text::bigint), 0) FROM " + catalog + ")").collect(Collectors.joining(" || ' ' || ", "SELECT ", ""));
-    private static final String COUNTERS = """
+        SELECT kind, string_agg(name, ', ' ORDER BY name) FROM (
+          SELECT CASE c.relkind WHEN 'v' THEN 'views' WHEN 'm' THEN 'materialized views' ELSE 'foreign tables' END AS kind, c.oid::regclass::text AS name,
+            c.relnamespace AS namespace, c.oid FROM pg_class c WHERE c.relkind IN ('v', 'm', 'f')
+          UNION ALL SELECT 'functions', proname, pronamespace, oid FROM pg_proc
+          UNION ALL SELECT DISTINCT 'triggers on', c.oid::regclass::text, c.relnamespace, c.oid FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal
+          UNION ALL SELECT 'rules on', oid::regclass::text, relnamespace, oid FROM pg_class WHERE relhasrules AND relkind IN ('r', 'p')
+          UNION ALL SELECT 'row-level security of', oid::regclass::text, relnamespace, oid FROM pg_class WHERE relrowsecurity) o
+          JOIN pg_namespace n ON n.oid = o.namespace
+        WHERE %s AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype = 'e') GROUP BY kind
+        UNION ALL SELECT 'large objects', count(*)::text FROM pg_largeobject_metadata HAVING count(*) > 0 ORDER BY 1\
+        """.formatted(PostgresCatalog.USER_SCHEMAS);
+    private static final String SCHEMA_VERSION = Stream.of(
+                    "pg_class",
+                    "pg_attribute",
+                    "pg_attrdef",
+                    "pg_constraint",
+                    "pg_index",
+                    "pg_inherits",
+                    "pg_enum",
+                    "pg_type",
+                    "pg_namespace",
+                    "pg_publication_rel",
+                    "pg_sequence",
+                    "pg_auth_members")
+            .map(catalog -> "(SELECT count(*) || ':' || coalesce(sum(xmin::text::bigint), 0) FROM " + catalog + ")")
+            .collect(Collectors.joining(" || ' ' || ", "SELECT ", ""));
+    private static final String COUNTERS =
+            """
             SELECT s.seqrelid::regclass::text, n.nspname, ' AS ' || format_type(s.seqtypid, NULL) || %s, d.refobjid, a.attname, d.deptype = 'i'
             FROM pg_sequence s JOIN pg_class c ON c.oid = s.seqrelid JOIN pg_namespace n ON n.oid = c.relnamespace
               LEFT JOIN pg_depend d ON d.classid = 'pg_class'::regclass AND d.objid = c.oid AND d.refclassid = 'pg_class'::regclass AND d.deptype IN ('a', 'i')
               LEFT JOIN pg_attribute a ON a.attrelid = d.refobjid AND a.attnum = d.refobjsubid
             WHERE %s AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
-            ORDER BY 1""".formatted(PostgresCatalog.SEQUENCE_OPTIONS, PostgresCatalog.USER_SCHEMAS);
+            ORDER BY 1\
+            """.formatted(PostgresCatalog.SEQUENCE_OPTIONS, PostgresCatalog.USER_SCHEMAS);
 
     private final PostgresDatabase database;
     private final String name;
@@ -79,28 +94,33 @@ final class PostgresSource implements Source {
     public List<String> problems() throws SQLException {
         List<String> problems = new ArrayList<>();
         sql.each("""
-                SELECT current_setting('server_version_num')::int, current_setting('wal_level'), pg_is_in_recovery(), has_database_privilege(current_database(), 'CREATE'),
-                  current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots),
-                  current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication), quote_ident(current_user), quote_ident(current_database())""", row -> {
+            SELECT current_setting('server_version_num')::int, current_setting('wal_level'), pg_is_in_recovery(), has_database_privilege(current_database(), 'CREATE'),
+              current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots),
+              current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication), quote_ident(current_user), quote_ident(current_database())\
+            """, row -> {
             if (row.getInt(1) < 130000) {
                 problems.add("the server is older than PostgreSQL 13; upgrade it");
             }
             if (!row.getString(2).equals("logical")) {
-                problems.add("wal_level is " + row.getString(2) + "; run ALTER SYSTEM SET wal_level = logical and restart the server");
+                problems.add("wal_level is " + row.getString(2)
+                        + "; run ALTER SYSTEM SET wal_level = logical and restart the server");
             }
             if (row.getBoolean(3)) {
                 problems.add("the server is a standby; use the primary");
             }
             if (!row.getBoolean(4)) {
-                problems.add("the user may not create a publication; run GRANT CREATE ON DATABASE " + row.getString(8) + " TO " + row.getString(7));
+                problems.add("the user may not create a publication; run GRANT CREATE ON DATABASE " + row.getString(8)
+                        + " TO " + row.getString(7));
             }
             if (Math.min(row.getInt(5), row.getInt(6)) < 2) {
-                problems.add("a copy needs two free replication slots and WAL senders; raise max_replication_slots and max_wal_senders");
+                problems.add("a copy needs two free replication slots and WAL senders; raise max_replication_slots and"
+                        + " max_wal_senders");
             }
             try {
                 database.connect(connections, true).close();
             } catch (SQLException e) {
-                problems.add("cannot open a replication connection (" + Sql.reason(e) + "); run ALTER ROLE " + row.getString(7) + " REPLICATION");
+                problems.add("cannot open a replication connection (" + Sql.reason(e) + "); run ALTER ROLE "
+                        + row.getString(7) + " REPLICATION");
             }
         });
         return problems;
@@ -113,7 +133,8 @@ final class PostgresSource implements Source {
 
     @Override
     public long position() throws SQLException {
-        return LogSequenceNumber.valueOf(sql.text("SELECT pg_current_wal_flush_lsn()")).asLong();
+        return LogSequenceNumber.valueOf(sql.text("SELECT pg_current_wal_flush_lsn()"))
+                .asLong();
     }
 
     @Override
@@ -134,7 +155,10 @@ final class PostgresSource implements Source {
     @Override
     public Map<String, Long> estimatedRows() throws SQLException {
         Map<String, Long> rows = new HashMap<>();
-        sql.each("SELECT oid, greatest(reltuples::bigint, pg_stat_get_live_tuples(oid)) FROM pg_class WHERE relkind = 'r'", row -> rows.put(row.getString(1), row.getLong(2)));
+        sql.each(
+                "SELECT oid, greatest(reltuples::bigint, pg_stat_get_live_tuples(oid)) FROM pg_class WHERE relkind ="
+                        + " 'r'",
+                row -> rows.put(row.getString(1), row.getLong(2)));
         return rows;
     }
 
@@ -144,9 +168,9 @@ final class PostgresSource implements Source {
             return;
         }
         String table = sql.text("""
-                SELECT c.oid::regclass::text FROM pg_class c WHERE c.oid = ?::oid AND c.relkind = 'r'
-                  AND ? <> EXISTS (SELECT FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE r.prrelid = c.oid AND p.pubname = ?)""",
-                Long.parseLong(tableId), published, name);
+            SELECT c.oid::regclass::text FROM pg_class c WHERE c.oid = ?::oid AND c.relkind = 'r'
+              AND ? <> EXISTS (SELECT FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE r.prrelid = c.oid AND p.pubname = ?)\
+            """, Long.parseLong(tableId), published, name);
         if (table != null) {
             sql.execute("ALTER PUBLICATION " + name + (published ? " ADD" : " DROP") + " TABLE ONLY " + table);
         }
@@ -160,7 +184,8 @@ final class PostgresSource implements Source {
                     return false;
                 }
                 // Writers queue behind a waiting ALTER TABLE.
-                sql.execute("SET LOCAL lock_timeout = '1s'; ALTER TABLE ONLY " + engine().quote(table.name()) + " REPLICA IDENTITY FULL");
+                sql.execute("SET LOCAL lock_timeout = '1s'; ALTER TABLE ONLY " + engine().quote(table.name())
+                        + " REPLICA IDENTITY FULL");
             }
         }
         return true;
@@ -172,17 +197,27 @@ final class PostgresSource implements Source {
      */
     @Override
     public Snapshot snapshot(TableName only, Duration timeout) throws SQLException {
-        try (Sql replication = database.connect(connections, true); Statement statement = replication.connection().createStatement()) {
+        try (Sql replication = database.connect(connections, true);
+                Statement statement = replication.connection().createStatement()) {
             statement.setQueryTimeout((int) timeout.toSeconds());
             String slot = "millrace_snapshot_" + UUID.randomUUID().toString().replace("-", "");
-            try (ResultSet created = statement.executeQuery("CREATE_REPLICATION_SLOT " + slot + " TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT")) {
+            try (ResultSet created = statement.executeQuery(
+                    "CREATE_REPLICATION_SLOT " + slot + " TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT")) {
                 created.next();
-                sql.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT " + engine().literal(created.getString("snapshot_name")));
+                sql.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT "
+                        + engine().literal(created.getString("snapshot_name")));
                 sql.execute("SAVEPOINT unlocked");
-                return new PostgresSnapshot(LogSequenceNumber.valueOf(created.getString("consistent_point")).asLong());
+                return new PostgresSnapshot(LogSequenceNumber.valueOf(created.getString("consistent_point"))
+                        .asLong());
             } catch (SQLException e) {
-                throw "57014".equals(e.getSQLState()) ? new SQLException("a snapshot waits for all running transactions of the source server, and one has run for more than "
-                        + timeout.toSeconds() + " s; see pg_stat_activity", e.getSQLState(), e) : e;
+                throw "57014".equals(e.getSQLState())
+                        ? new SQLException(
+                                "a snapshot waits for all running transactions of the source server, and one has run"
+                                        + " for more than "
+                                        + timeout.toSeconds() + " s; see pg_stat_activity",
+                                e.getSQLState(),
+                                e)
+                        : e;
             }
         }
     }
@@ -190,8 +225,9 @@ final class PostgresSource implements Source {
     @Override
     public boolean canResume(long position) throws SQLException {
         return sql.text("""
-                SELECT 1 FROM pg_replication_slots WHERE slot_name = ? AND wal_status <> 'lost' AND confirmed_flush_lsn <= ?::pg_lsn
-                  AND EXISTS (SELECT FROM pg_publication WHERE pubname = slot_name)""", name, LogSequenceNumber.valueOf(position).asString()) != null;
+            SELECT 1 FROM pg_replication_slots WHERE slot_name = ? AND wal_status <> 'lost' AND confirmed_flush_lsn <= ?::pg_lsn
+              AND EXISTS (SELECT FROM pg_publication WHERE pubname = slot_name)\
+            """, name, LogSequenceNumber.valueOf(position).asString()) != null;
     }
 
     @Override
@@ -200,20 +236,35 @@ final class PostgresSource implements Source {
         if (sql.text("SELECT 1 FROM pg_publication WHERE pubname = ?", name) == null) {
             sql.execute("CREATE PUBLICATION " + name);
         }
-        return LogSequenceNumber.valueOf(sql.text("SELECT lsn FROM pg_create_logical_replication_slot(?, 'pgoutput')", name)).asLong();
+        return LogSequenceNumber.valueOf(
+                        sql.text("SELECT lsn FROM pg_create_logical_replication_slot(?, 'pgoutput')", name))
+                .asLong();
     }
 
     @Override
     public ChangeLog readLog(long position, Rules rules) throws SQLException {
-        return new PostgresLog(database.connect(connections, true), name, position, new PgOutput(rules, table -> PostgresCatalog.ancestors(sql, table)));
+        return new PostgresLog(
+                database.connect(connections, true),
+                name,
+                position,
+                new PgOutput(rules, table -> PostgresCatalog.ancestors(sql, table)));
     }
 
     @Override
     public List<Counter> counters() throws SQLException {
         return sql.list(COUNTERS, row -> {
-            List<Dependency> sequence = row.getBoolean(6) ? List.of() : PostgresCatalog.sequence(row.getString(2), row.getString(1), row.getString(3));
-            return sql.list("SELECT last_value, is_called FROM " + row.getString(1),
-                    state -> new Counter(row.getString(4), row.getString(5), sequence, state.getLong(1), state.getBoolean(2))).getFirst();
+            List<Dependency> sequence = row.getBoolean(6)
+                    ? List.of()
+                    : PostgresCatalog.sequence(row.getString(2), row.getString(1), row.getString(3));
+            return sql.list(
+                            "SELECT last_value, is_called FROM " + row.getString(1),
+                            state -> new Counter(
+                                    row.getString(4),
+                                    row.getString(5),
+                                    sequence,
+                                    state.getLong(1),
+                                    state.getBoolean(2)))
+                    .getFirst();
         });
     }
 
@@ -227,7 +278,9 @@ final class PostgresSource implements Source {
     private void dropSlot() throws SQLException {
         for (int attempt = 0; ; attempt++) {
             try {
-                sql.text("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?", name);
+                sql.text(
+                        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?",
+                        name);
                 return;
             } catch (SQLException e) {
                 if (!OBJECT_IN_USE.equals(e.getSQLState()) || attempt == 50) {
@@ -272,15 +325,26 @@ final class PostgresSource implements Source {
                 return Optional.empty();
             }
             sql.execute("LOCK TABLE ONLY " + quoted + " IN ACCESS SHARE MODE");
-            boolean unchanged = sql.text("SELECT 1 FROM pg_class WHERE oid = ?::oid AND oid = to_regclass(?) AND relfilenode = coalesce(pg_relation_filenode(oid), 0)",
-                    Long.parseLong(table.id()), quoted) != null;
-            return unchanged ? PostgresCatalog.read(sql, name, table.id(), database.setsReplicaIdentity).stream()
-                    .filter(found -> found.name().equals(table.name())).findFirst() : Optional.empty();
+            boolean unchanged = sql.text(
+                            "SELECT 1 FROM pg_class WHERE oid = ?::oid AND oid = to_regclass(?) AND relfilenode ="
+                                    + " coalesce(pg_relation_filenode(oid), 0)",
+                            Long.parseLong(table.id()),
+                            quoted)
+                    != null;
+            return unchanged
+                    ? PostgresCatalog.read(sql, name, table.id(), database.setsReplicaIdentity).stream()
+                            .filter(found -> found.name().equals(table.name()))
+                            .findFirst()
+                    : Optional.empty();
         }
 
         @Override
         public void scan(SourceTable table, RowSink rows) throws SQLException {
-            PostgresDatabase.copyOut(sql, table.name(), table.loggedColumns().stream().map(SourceTable.Column::name).toList(), rows);
+            PostgresDatabase.copyOut(
+                    sql,
+                    table.name(),
+                    table.loggedColumns().stream().map(SourceTable.Column::name).toList(),
+                    rows);
         }
 
         @Override

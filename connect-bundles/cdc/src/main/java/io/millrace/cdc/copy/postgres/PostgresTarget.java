@@ -43,7 +43,8 @@ final class PostgresTarget implements Target {
         this.sql = sql;
         // Operators of extension types, and unqualified names in the user's triggers, need the usual search path. Rows
         // are only ever looked up by key.
-        sql.execute("RESET search_path; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off");
+        sql.execute(
+                "RESET search_path; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off");
         sql.connection().setAutoCommit(false);
     }
 
@@ -71,7 +72,8 @@ final class PostgresTarget implements Target {
     public void createStateTable(TableName name, String columns) throws SQLException {
         sql.text(SERIALIZE);
         create(List.of(Dependency.schema(name.schema())));
-        sql.execute("CREATE TABLE IF NOT EXISTS " + ENGINE.quote(name) + " (" + columns.replace("LONGTEXT", "text") + ")");
+        sql.execute(
+                "CREATE TABLE IF NOT EXISTS " + ENGINE.quote(name) + " (" + columns.replace("LONGTEXT", "text") + ")");
     }
 
     @Override
@@ -129,11 +131,17 @@ final class PostgresTarget implements Target {
     }
 
     private void addLabels(Dependency type) throws SQLException {
-        List<String> present = sql.list("SELECT enumlabel FROM pg_enum WHERE enumtypid = to_regtype(?) ORDER BY enumsortorder", row -> row.getString(1), type.name());
+        List<String> present = sql.list(
+                "SELECT enumlabel FROM pg_enum WHERE enumtypid = to_regtype(?) ORDER BY enumsortorder",
+                row -> row.getString(1),
+                type.name());
         for (int i = 0; i < type.labels().size(); i++) {
             if (!present.contains(type.labels().get(i))) {
-                String place = i > 0 ? " AFTER " + ENGINE.literal(type.labels().get(i - 1)) : present.isEmpty() ? "" : " BEFORE " + ENGINE.literal(present.getFirst());
-                sql.execute("ALTER TYPE " + type.name() + " ADD VALUE " + ENGINE.literal(type.labels().get(i)) + place);
+                String place = i > 0
+                        ? " AFTER " + ENGINE.literal(type.labels().get(i - 1))
+                        : present.isEmpty() ? "" : " BEFORE " + ENGINE.literal(present.getFirst());
+                sql.execute("ALTER TYPE " + type.name() + " ADD VALUE "
+                        + ENGINE.literal(type.labels().get(i)) + place);
             }
         }
     }
@@ -141,9 +149,10 @@ final class PostgresTarget implements Target {
     /** Attached tables cannot be altered one by one. */
     private void detach(TableName table) throws SQLException {
         for (String statement : sql.list("""
-                SELECT CASE WHEN c.relispartition THEN format('ALTER TABLE %2$s DETACH PARTITION %1$s', inhrelid::regclass, inhparent::regclass)
-                  ELSE format('ALTER TABLE %s NO INHERIT %s', inhrelid::regclass, inhparent::regclass) END
-                FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid WHERE to_regclass(?) IN (inhrelid, inhparent)""", row -> row.getString(1), ENGINE.quote(table))) {
+            SELECT CASE WHEN c.relispartition THEN format('ALTER TABLE %2$s DETACH PARTITION %1$s', inhrelid::regclass, inhparent::regclass)
+              ELSE format('ALTER TABLE %s NO INHERIT %s', inhrelid::regclass, inhparent::regclass) END
+            FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid WHERE to_regclass(?) IN (inhrelid, inhparent)\
+            """, row -> row.getString(1), ENGINE.quote(table))) {
             sql.execute(statement);
         }
     }
@@ -152,9 +161,16 @@ final class PostgresTarget implements Target {
     public void attach(TargetTable table, List<TableName> parents) throws SQLException {
         String child = ENGINE.quote(table.name());
         for (TableName parent : parents) {
-            if (sql.text("SELECT 1 FROM pg_inherits WHERE inhrelid = to_regclass(?) AND inhparent = to_regclass(?)", child, ENGINE.quote(parent)) == null) {
-                sql.execute(table.lineage().bound() == null ? "ALTER TABLE " + child + " INHERIT " + ENGINE.quote(parent)
-                        : "ALTER TABLE " + ENGINE.quote(parent) + " ATTACH PARTITION " + child + " " + table.lineage().bound());
+            if (sql.text(
+                            "SELECT 1 FROM pg_inherits WHERE inhrelid = to_regclass(?) AND inhparent = to_regclass(?)",
+                            child,
+                            ENGINE.quote(parent))
+                    == null) {
+                sql.execute(
+                        table.lineage().bound() == null
+                                ? "ALTER TABLE " + child + " INHERIT " + ENGINE.quote(parent)
+                                : "ALTER TABLE " + ENGINE.quote(parent) + " ATTACH PARTITION " + child + " "
+                                        + table.lineage().bound());
             }
         }
     }
@@ -164,7 +180,10 @@ final class PostgresTarget implements Target {
         String name = ENGINE.quote(next.name());
         String partitionKey = next.lineage().partitionKey();
         if (previous == null) {
-            sql.execute("CREATE TABLE " + name + next.columns().stream().map(PostgresTarget::definition).collect(Collectors.joining(", ", " (", ")"))
+            sql.execute("CREATE TABLE " + name
+                    + next.columns().stream()
+                            .map(PostgresTarget::definition)
+                            .collect(Collectors.joining(", ", " (", ")"))
                     + (partitionKey == null ? "" : " PARTITION BY " + partitionKey));
         } else {
             if (partitionKey == null) {
@@ -173,19 +192,26 @@ final class PostgresTarget implements Target {
             undoAll(previous.steps());
             alterColumns(previous, next);
         }
-        return runAll(next.steps().stream().filter(step -> step.phase() == Phase.BEFORE_ROWS).toList());
+        return runAll(next.steps().stream()
+                .filter(step -> step.phase() == Phase.BEFORE_ROWS)
+                .toList());
     }
 
     /** Alters the empty table. A column that the user dropped from the target is restored; an added one is kept. */
     private void alterColumns(TargetTable previous, TargetTable next) throws SQLException {
         String alter = "ALTER TABLE " + ENGINE.quote(next.name()) + " ";
-        Set<String> present = Set.copyOf(sql.list("SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped",
-                row -> row.getString(1), ENGINE.quote(next.name())));
-        Map<String, TargetTable.Column> wanted = next.columns().stream().collect(Collectors.toMap(TargetTable.Column::id, column -> column));
+        Set<String> present = Set.copyOf(sql.list(
+                "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped",
+                row -> row.getString(1),
+                ENGINE.quote(next.name())));
+        Map<String, TargetTable.Column> wanted =
+                next.columns().stream().collect(Collectors.toMap(TargetTable.Column::id, column -> column));
         boolean changed = !previous.columns().equals(next.columns());
         Map<String, TargetTable.Column> kept = new HashMap<>();
         // Generated columns are dropped first and added last, because they depend on other columns.
-        for (TargetTable.Column old : previous.columns().stream().sorted(Comparator.comparing(column -> column.position() >= 0)).toList()) {
+        for (TargetTable.Column old : previous.columns().stream()
+                .sorted(Comparator.comparing(column -> column.position() >= 0))
+                .toList()) {
             TargetTable.Column now = wanted.get(old.id());
             if (now == null || (changed && Math.min(old.position(), now.position()) < 0)) {
                 sql.execute(alter + "DROP COLUMN IF EXISTS " + ENGINE.quote(old.name()));
@@ -194,19 +220,25 @@ final class PostgresTarget implements Target {
             }
         }
         // In two passes, because columns may have swapped names.
-        List<TargetTable.Column> renamed = kept.values().stream().filter(old -> !old.name().equals(wanted.get(old.id()).name())).toList();
+        List<TargetTable.Column> renamed = kept.values().stream()
+                .filter(old -> !old.name().equals(wanted.get(old.id()).name()))
+                .toList();
         for (int i = 0; i < renamed.size(); i++) {
             sql.execute(alter + "RENAME COLUMN " + ENGINE.quote(renamed.get(i).name()) + " TO millrace_renamed_" + i);
         }
         for (int i = 0; i < renamed.size(); i++) {
-            sql.execute(alter + "RENAME COLUMN millrace_renamed_" + i + " TO " + ENGINE.quote(wanted.get(renamed.get(i).id()).name()));
+            sql.execute(alter + "RENAME COLUMN millrace_renamed_" + i + " TO "
+                    + ENGINE.quote(wanted.get(renamed.get(i).id()).name()));
         }
-        for (TargetTable.Column now : next.columns().stream().sorted(Comparator.comparing(column -> column.position() < 0)).toList()) {
+        for (TargetTable.Column now : next.columns().stream()
+                .sorted(Comparator.comparing(column -> column.position() < 0))
+                .toList()) {
             TargetTable.Column old = kept.get(now.id());
             if (old == null) {
                 sql.execute(alter + "ADD COLUMN " + definition(now));
             } else if (!old.type().equals(now.type()) || !old.options().equals(now.options())) {
-                sql.execute(alter + "ALTER COLUMN " + ENGINE.quote(now.name()) + " TYPE " + now.type() + now.options() + " USING NULL");
+                sql.execute(alter + "ALTER COLUMN " + ENGINE.quote(now.name()) + " TYPE " + now.type() + now.options()
+                        + " USING NULL");
             }
         }
     }
@@ -217,12 +249,15 @@ final class PostgresTarget implements Target {
 
     @Override
     public List<String> complete(TargetTable table) throws SQLException {
-        return runAll(table.steps().stream().filter(step -> step.phase() != Phase.BEFORE_ROWS).toList());
+        return runAll(table.steps().stream()
+                .filter(step -> step.phase() != Phase.BEFORE_ROWS)
+                .toList());
     }
 
     @Override
     public void run(String statement) throws SQLException {
-        sql.atomically(() -> sql.execute("SET LOCAL enable_hashjoin = on; SET LOCAL enable_seqscan = on; " + statement));
+        sql.atomically(
+                () -> sql.execute("SET LOCAL enable_hashjoin = on; SET LOCAL enable_seqscan = on; " + statement));
     }
 
     @Override
@@ -233,7 +268,8 @@ final class PostgresTarget implements Target {
         do {
             archive = new TableName(ARCHIVE, ENGINE.shorten(table.name() + "_" + number++));
         } while (exists(archive));
-        sql.execute("CREATE TABLE " + ENGINE.quote(archive) + " AS SELECT " + (columns.isEmpty() ? "*" : ENGINE.quote(columns)) + " FROM ONLY " + ENGINE.quote(table));
+        sql.execute("CREATE TABLE " + ENGINE.quote(archive) + " AS SELECT "
+                + (columns.isEmpty() ? "*" : ENGINE.quote(columns)) + " FROM ONLY " + ENGINE.quote(table));
         return archive;
     }
 
@@ -245,8 +281,11 @@ final class PostgresTarget implements Target {
 
     @Override
     public void insert(TargetTable table, List<byte[]> lines) throws SQLException {
-        CopyIn copy = sql.connection().unwrap(PGConnection.class).getCopyAPI()
-                .copyIn("COPY " + ENGINE.quote(table.name()) + " (" + ENGINE.quote(names(table.writtenColumns())) + ") FROM STDIN");
+        CopyIn copy = sql.connection()
+                .unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyIn("COPY " + ENGINE.quote(table.name()) + " (" + ENGINE.quote(names(table.writtenColumns()))
+                        + ") FROM STDIN");
         try {
             ByteBuffer buffer = ByteBuffer.allocate(lines.size() == 1 ? 0 : COPY_BUFFER_BYTES);
             for (byte[] line : lines) {
@@ -275,11 +314,16 @@ final class PostgresTarget implements Target {
         List<TargetTable.Column> key = keyColumns(table);
         if (table.key().isEmpty()) {
             // Compare as text: not every type has an equality operator, and 1.0 equals 1.00.
-            String equal = key.stream().map(column -> "ROW(" + ENGINE.quote(column.name()) + ")::text = ROW(?::text::" + column.type() + ")::text")
+            String equal = key.stream()
+                    .map(column -> "ROW(" + ENGINE.quote(column.name()) + ")::text = ROW(?::text::" + column.type()
+                            + ")::text")
                     .collect(Collectors.joining(" AND "));
             int deleted = 0;
             for (List<String> row : keys) {
-                deleted += sql.update("DELETE FROM ONLY " + name + " WHERE ctid = (SELECT ctid FROM ONLY " + name + " WHERE " + equal + " LIMIT 1)", row.toArray());
+                deleted += sql.update(
+                        "DELETE FROM ONLY " + name + " WHERE ctid = (SELECT ctid FROM ONLY " + name + " WHERE " + equal
+                                + " LIMIT 1)",
+                        row.toArray());
             }
             return deleted;
         }
@@ -290,23 +334,32 @@ final class PostgresTarget implements Target {
             int column = i;
             arrays[i] = keys.stream().map(values -> values.get(column)).toArray(String[]::new);
             aliases.add("k" + i);
-            equal.add("t." + ENGINE.quote(key.get(i).name()) + " = k.k" + i + "::" + key.get(i).type());
+            equal.add("t." + ENGINE.quote(key.get(i).name()) + " = k.k" + i + "::"
+                    + key.get(i).type());
         }
-        return sql.update("DELETE FROM ONLY " + name + " t USING unnest(" + String.join(", ", Collections.nCopies(arrays.length, "?::text[]")) + ") k(" + aliases
-                + ") WHERE " + equal, arrays);
+        return sql.update(
+                "DELETE FROM ONLY " + name + " t USING unnest("
+                        + String.join(", ", Collections.nCopies(arrays.length, "?::text[]")) + ") k(" + aliases
+                        + ") WHERE " + equal,
+                arrays);
     }
 
     @Override
     public String[] find(TargetTable table, List<String> key) throws SQLException {
         List<String> columns = names(table.writtenColumns());
-        List<String[]> rows = sql.list("SELECT " + ENGINE.quote(columns) + " FROM ONLY " + ENGINE.quote(table.name()) + " WHERE "
-                + keyColumns(table).stream().map(column -> ENGINE.quote(column.name()) + " = ?::text::" + column.type()).collect(Collectors.joining(" AND ")), found -> {
+        List<String[]> rows = sql.list(
+                "SELECT " + ENGINE.quote(columns) + " FROM ONLY " + ENGINE.quote(table.name()) + " WHERE "
+                        + keyColumns(table).stream()
+                                .map(column -> ENGINE.quote(column.name()) + " = ?::text::" + column.type())
+                                .collect(Collectors.joining(" AND ")),
+                found -> {
                     String[] row = new String[columns.size()];
                     for (int i = 0; i < row.length; i++) {
                         row[i] = found.getString(i + 1);
                     }
                     return row;
-                }, key.toArray());
+                },
+                key.toArray());
         return rows.isEmpty() ? null : rows.getFirst();
     }
 
@@ -318,7 +371,8 @@ final class PostgresTarget implements Target {
     @Override
     public void beginSnapshot() throws SQLException {
         commit();
-        sql.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path = ''; SELECT 1; SAVEPOINT unlocked");
+        sql.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path = ''; SELECT 1;"
+                + " SAVEPOINT unlocked");
     }
 
     @Override
@@ -335,18 +389,26 @@ final class PostgresTarget implements Target {
     @Override
     public void setCounter(Counter counter, TargetTable owner) throws SQLException {
         create(counter.sequence());
-        String sequence = counter.sequence().isEmpty() ? sql.text("SELECT pg_get_serial_sequence(?, ?)", ENGINE.quote(owner.name()), counter.column())
+        String sequence = counter.sequence().isEmpty()
+                ? sql.text("SELECT pg_get_serial_sequence(?, ?)", ENGINE.quote(owner.name()), counter.column())
                 : counter.sequence().getLast().name();
         if (sequence != null) {
             sql.text("SELECT setval(?::regclass, ?, ?)", sequence, counter.value(), counter.used());
         }
-        if (owner != null && !counter.sequence().isEmpty() && counter.sequence().getFirst().equals(Dependency.schema(owner.name().schema()))) {
-            sql.execute("ALTER SEQUENCE " + sequence + " OWNED BY " + ENGINE.quote(owner.name()) + "." + ENGINE.quote(counter.column()));
+        if (owner != null
+                && !counter.sequence().isEmpty()
+                && counter.sequence()
+                        .getFirst()
+                        .equals(Dependency.schema(owner.name().schema()))) {
+            sql.execute("ALTER SEQUENCE " + sequence + " OWNED BY " + ENGINE.quote(owner.name()) + "."
+                    + ENGINE.quote(counter.column()));
         }
     }
 
     private static List<TargetTable.Column> keyColumns(TargetTable table) {
-        return Arrays.stream(table.keyPositions()).mapToObj(table.writtenColumns()::get).toList();
+        return Arrays.stream(table.keyPositions())
+                .mapToObj(table.writtenColumns()::get)
+                .toList();
     }
 
     private static List<String> names(List<TargetTable.Column> columns) {

@@ -31,12 +31,18 @@ class CursorTest {
         builder.begin(120);
         builder.add(Change.Operation.INSERT, "t", "", null, new String[] {"é".repeat(600_000), null}, null);
         Fragments fragments = new Fragments();
-        Frame first = Frame.decode(Fragments.split(builder.take(77, 6)).stream().map(fragments::add).toList().getLast());
+        Frame first = Frame.decode(Fragments.split(builder.take(77, 6)).stream()
+                .map(fragments::add)
+                .toList()
+                .getLast());
         builder.reach(130);
 
         assertThat(first.changes().getFirst().after()).containsExactly("é".repeat(600_000), null);
         assertThat(cursor.after(first, 13).betweenTransactions()).isFalse();
-        assertThat(cursor.after(first, 13).after(Frame.decode(builder.take(77, 7)), 14).betweenTransactions()).isTrue();
+        assertThat(cursor.after(first, 13)
+                        .after(Frame.decode(builder.take(77, 7)), 14)
+                        .betweenTransactions())
+                .isTrue();
     }
 
     private static Frame frame(long epoch, long sequence) {

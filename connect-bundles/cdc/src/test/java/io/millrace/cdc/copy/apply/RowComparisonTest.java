@@ -34,9 +34,11 @@ class RowComparisonTest {
             }
             Collections.shuffle(target, random);
 
-            RowComparison.Result result = new RowComparison(line -> line, line -> CopyText.decode(line)[0]).compare(rows(source), rows(target));
+            RowComparison.Result result = new RowComparison(line -> line, line -> CopyText.decode(line)[0])
+                    .compare(rows(source), rows(target));
 
-            assertThat(new long[] {result.missing(), result.extra(), result.different()}).isEqualTo(planted);
+            assertThat(new long[] {result.missing(), result.extra(), result.different()})
+                    .isEqualTo(planted);
             assertThat(result.equal()).isEqualTo(Arrays.stream(planted).sum() == 0);
         }
     }

@@ -10,10 +10,14 @@ class StatementEffectTest {
 
     @Test
     void schemaChangesNameTheirTables() {
-        assertThat(tables("/* gh-ost */ rename table `t` to `_t_del`, `_t_gho` to t", "shop")).contains("t", "_t_del", "_t_gho");
-        assertThat(tables("ALTER TABLE shop.`a``b` ADD COLUMN orders int", "other")).containsExactly("a`b");
+        assertThat(tables("/* gh-ost */ rename table `t` to `_t_del`, `_t_gho` to t", "shop"))
+                .contains("t", "_t_del", "_t_gho");
+        assertThat(tables("ALTER TABLE shop.`a``b` ADD COLUMN orders int", "other"))
+                .containsExactly("a`b");
         assertThat(tables("TRUNCATE 订单", "shop")).containsExactly("订单");
-        assertThat(tables("DROP TABLE IF EXISTS a, other.b, c", "shop")).contains("a", "c").doesNotContain("b");
+        assertThat(tables("DROP TABLE IF EXISTS a, other.b, c", "shop"))
+                .contains("a", "c")
+                .doesNotContain("b");
     }
 
     @Test

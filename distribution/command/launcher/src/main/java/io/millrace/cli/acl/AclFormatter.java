@@ -16,9 +16,14 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Formats ACLs as table rows or as a one-line summary, in a stable order. */
 public final class AclFormatter {
 
-    private static final Comparator<AclBinding> ORDER = Comparator.comparing((AclBinding acl) -> acl.entry().principal())
-            .thenComparing(acl -> acl.entry().permissionType()).thenComparing(acl -> acl.pattern().resourceType()).thenComparing(acl -> acl.pattern().name())
-            .thenComparing(acl -> acl.pattern().patternType()).thenComparing(acl -> acl.entry().host()).thenComparing(acl -> acl.entry().operation());
+    private static final Comparator<AclBinding> ORDER = Comparator.comparing(
+                    (AclBinding acl) -> acl.entry().principal())
+            .thenComparing(acl -> acl.entry().permissionType())
+            .thenComparing(acl -> acl.pattern().resourceType())
+            .thenComparing(acl -> acl.pattern().name())
+            .thenComparing(acl -> acl.pattern().patternType())
+            .thenComparing(acl -> acl.entry().host())
+            .thenComparing(acl -> acl.entry().operation());
 
     private AclFormatter() {}
 
@@ -42,14 +47,23 @@ public final class AclFormatter {
     /** Returns a summary such as {@code topic orders: write, create; group *: read}. */
     public static String summary(Collection<AclBinding> acls) {
         Map<String, List<String>> operations = new LinkedHashMap<>();
-        acls.stream().sorted(ORDER).forEach(acl -> operations.computeIfAbsent(subject(acl), _ -> new ArrayList<>()).add(AclNames.format(acl.entry().operation())));
-        return operations.entrySet().stream().map(each -> each.getKey() + ": " + String.join(", ", each.getValue())).collect(Collectors.joining("; "));
+        acls.stream()
+                .sorted(ORDER)
+                .forEach(acl -> operations
+                        .computeIfAbsent(subject(acl), _ -> new ArrayList<>())
+                        .add(AclNames.format(acl.entry().operation())));
+        return operations.entrySet().stream()
+                .map(each -> each.getKey() + ": " + String.join(", ", each.getValue()))
+                .collect(Collectors.joining("; "));
     }
 
     private static String subject(AclBinding acl) {
         ResourcePattern resource = acl.pattern();
-        return (acl.entry().permissionType() == AclPermissionType.DENY ? "DENY " : "") + AclNames.format(resource.resourceType())
-                + (resource.resourceType() == ResourceType.CLUSTER ? "" : " " + resource.name() + (resource.patternType() == PatternType.PREFIXED ? "*" : ""))
+        return (acl.entry().permissionType() == AclPermissionType.DENY ? "DENY " : "")
+                + AclNames.format(resource.resourceType())
+                + (resource.resourceType() == ResourceType.CLUSTER
+                        ? ""
+                        : " " + resource.name() + (resource.patternType() == PatternType.PREFIXED ? "*" : ""))
                 + (acl.entry().host().equals("*") ? "" : " from " + acl.entry().host());
     }
 }

@@ -25,37 +25,49 @@ public final class AclNames {
         for (String topic : topics) {
             String name = topic.endsWith("*") ? topic.substring(0, topic.length() - 1) : topic;
             if (!topic.equals("*") && !TOPIC.matcher(name).matches()) {
-                throw new IllegalArgumentException("'" + topic + "' is not a topic name; use letters, digits, '.', '_' and '-', and * only at the end, as in 'orders*'");
+                throw new IllegalArgumentException("'" + topic
+                        + "' is not a topic name; use letters, digits, '.', '_' and '-', and * only at the"
+                        + " end, as in 'orders*'");
             }
         }
         return topics;
     }
 
     static List<String> split(Collection<String> lists) {
-        return lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).map(String::strip).distinct().toList();
+        return lists.stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip)
+                .distinct()
+                .toList();
     }
 
     /** @param pattern null to treat a trailing {@code *} as a prefix pattern */
     public static ResourcePattern resource(ResourceType type, String name, PatternType pattern) {
         if (name.isBlank()) {
-            throw new IllegalArgumentException("the name of a " + format(type).replace('-', ' ') + " cannot be empty; use * for all");
+            throw new IllegalArgumentException(
+                    "the name of a " + format(type).replace('-', ' ') + " cannot be empty; use * for all");
         }
         if (pattern != null) {
             return new ResourcePattern(type, name, pattern);
         }
         boolean isPrefix = name.length() > 1 && name.endsWith("*");
-        return new ResourcePattern(type, isPrefix ? name.substring(0, name.length() - 1) : name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
+        return new ResourcePattern(
+                type,
+                isPrefix ? name.substring(0, name.length() - 1) : name,
+                isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
     }
 
     /** A name without a type is a user. */
     public static String principal(String text) {
         String principal = text.contains(":") ? text.strip() : "User:" + text.strip();
         if (principal.startsWith(":") || principal.endsWith(":")) {
-            throw new IllegalArgumentException("'" + text + "' is not a principal; use a user name, or TYPE:NAME such as User:ann");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a principal; use a user name, or TYPE:NAME such as User:ann");
         }
         String type = principal.substring(0, principal.indexOf(':'));
         if (type.equalsIgnoreCase("User") && !type.equals("User")) {
-            throw new IllegalArgumentException("principal types are case-sensitive; use User" + principal.substring(type.length()));
+            throw new IllegalArgumentException(
+                    "principal types are case-sensitive; use User" + principal.substring(type.length()));
         }
         return principal;
     }
@@ -71,15 +83,21 @@ public final class AclNames {
         try {
             return InetAddress.ofLiteral(text).getHostAddress();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'" + text + "' is not an IP address; ACLs match addresses, not host names", e);
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not an IP address; ACLs match addresses, not host names", e);
         }
     }
 
     /** Ignores case and separators: DescribeConfigs, describe-configs and DESCRIBE_CONFIGS are the same. */
     static AclOperation operation(String text) {
-        List<AclOperation> known = Stream.of(AclOperation.values()).filter(each -> each != AclOperation.UNKNOWN && each != AclOperation.ANY).toList();
-        return known.stream().filter(each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", ""))).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an operation; valid operations are " + format(known)));
+        List<AclOperation> known = Stream.of(AclOperation.values())
+                .filter(each -> each != AclOperation.UNKNOWN && each != AclOperation.ANY)
+                .toList();
+        return known.stream()
+                .filter(each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", "")))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is not an operation; valid operations are " + format(known)));
     }
 
     static String format(Enum<?> constant) {

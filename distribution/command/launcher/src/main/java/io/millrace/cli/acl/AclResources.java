@@ -13,9 +13,15 @@ import picocli.CommandLine.Option;
 /** The resource options of {@code kafka-acls}. Methods throw {@link IllegalArgumentException} for invalid usage. */
 public final class AclResources {
 
-    static final ResourcePattern CLUSTER = new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
+    static final ResourcePattern CLUSTER =
+            new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic, or a comma-separated list. For all resource types, NAME* is a prefix and * matches all. Repeatable.")
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description =
+                    "A topic, or a comma-separated list. For all resource types, NAME* is a prefix and * matches all."
+                            + " Repeatable.")
     private List<String> topics = List.of();
 
     @Option(names = "--group", paramLabel = "GROUP", description = "A consumer group. Repeatable.")
@@ -30,11 +36,18 @@ public final class AclResources {
     @Option(names = "--delegation-token", paramLabel = "ID", description = "A delegation token. Repeatable.")
     private List<String> tokens = List.of();
 
-    @Option(names = "--user-principal", paramLabel = "PRINCIPAL", description = "A user, as the owner of delegation tokens. Repeatable.")
+    @Option(
+            names = "--user-principal",
+            paramLabel = "PRINCIPAL",
+            description = "A user, as the owner of delegation tokens. Repeatable.")
     private List<String> users = List.of();
 
-    @Option(names = "--resource-pattern-type", paramLabel = "TYPE",
-            description = "literal or prefixed, instead of a trailing *. list also accepts any and match (its default: all ACLs that apply to the name).")
+    @Option(
+            names = "--resource-pattern-type",
+            paramLabel = "TYPE",
+            description =
+                    "literal or prefixed, instead of a trailing *. list also accepts any and match (its default: all"
+                            + " ACLs that apply to the name).")
     private String patternType;
 
     /** Returns the resource patterns for new ACLs. */
@@ -50,7 +63,8 @@ public final class AclResources {
     private List<ResourcePattern> patterns(List<String> topicNames) {
         PatternType type = patternType();
         if (type != null && !type.isSpecific()) {
-            throw new IllegalArgumentException("--resource-pattern-type " + patternType + " is for list only; use literal or prefixed");
+            throw new IllegalArgumentException(
+                    "--resource-pattern-type " + patternType + " is for list only; use literal or prefixed");
         }
         return patterns(topicNames, type);
     }
@@ -58,12 +72,22 @@ public final class AclResources {
     /** Returns the filters for listing. Without a resource option, the single filter matches everything. */
     public List<ResourcePatternFilter> filters() {
         PatternType requested = patternType();
-        List<ResourcePattern> resources = patterns(AclNames.split(topics), requested == null ? null : PatternType.LITERAL);
+        List<ResourcePattern> resources =
+                patterns(AclNames.split(topics), requested == null ? null : PatternType.LITERAL);
         if (resources.isEmpty()) {
-            return List.of(new ResourcePatternFilter(ResourceType.ANY, null, requested == null ? PatternType.ANY : requested));
+            return List.of(
+                    new ResourcePatternFilter(ResourceType.ANY, null, requested == null ? PatternType.ANY : requested));
         }
-        return resources.stream().map(each -> new ResourcePatternFilter(each.resourceType(), each.name(),
-                requested != null ? requested : each.patternType() == PatternType.PREFIXED ? PatternType.PREFIXED : PatternType.MATCH)).toList();
+        return resources.stream()
+                .map(each -> new ResourcePatternFilter(
+                        each.resourceType(),
+                        each.name(),
+                        requested != null
+                                ? requested
+                                : each.patternType() == PatternType.PREFIXED
+                                        ? PatternType.PREFIXED
+                                        : PatternType.MATCH))
+                .toList();
     }
 
     private List<ResourcePattern> patterns(List<String> topicNames, PatternType type) {
@@ -72,7 +96,8 @@ public final class AclResources {
         groups.forEach(name -> patterns.add(AclNames.resource(ResourceType.GROUP, name, type)));
         transactionalIds.forEach(name -> patterns.add(AclNames.resource(ResourceType.TRANSACTIONAL_ID, name, type)));
         tokens.forEach(name -> patterns.add(AclNames.resource(ResourceType.DELEGATION_TOKEN, name, type)));
-        users.forEach(name -> patterns.add(AclNames.resource(ResourceType.USER, name.equals("*") ? name : AclNames.principal(name), type)));
+        users.forEach(name -> patterns.add(
+                AclNames.resource(ResourceType.USER, name.equals("*") ? name : AclNames.principal(name), type)));
         if (cluster) {
             patterns.add(CLUSTER);
         }
@@ -82,7 +107,8 @@ public final class AclResources {
     private PatternType patternType() {
         PatternType type = patternType == null ? null : PatternType.fromString(patternType.toUpperCase(Locale.ROOT));
         if (type == PatternType.UNKNOWN) {
-            throw new IllegalArgumentException("'" + patternType + "' is not a pattern type; use literal, prefixed, any or match");
+            throw new IllegalArgumentException(
+                    "'" + patternType + "' is not a pattern type; use literal, prefixed, any or match");
         }
         return type;
     }

@@ -15,7 +15,8 @@ import java.util.List;
  * @param isDelimiterAssumed whether no delimiter was given or detected, because the header has one column
  * @param hasSpaceAfterDelimiter whether the header has a space after every delimiter, as in hand-written files
  */
-record CsvDialect(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean hasSpaceAfterDelimiter, int linesBefore) {
+record CsvDialect(
+        Reader rest, char delimiter, boolean isDelimiterAssumed, boolean hasSpaceAfterDelimiter, int linesBefore) {
 
     static final String DELIMITERS = ",;\t|";
     private static final String UTF_8_BOM = "\u00ef\u00bb\u00bf";
@@ -26,11 +27,13 @@ record CsvDialect(Reader rest, char delimiter, boolean isDelimiterAssumed, boole
         BufferedReader text = new BufferedReader(new InputStreamReader(input, StandardCharsets.ISO_8859_1));
         skip(text, UTF_8_BOM);
         Character delimiter = specified;
-        for (int before = 0;; before++) {
+        for (int before = 0; ; before++) {
             text.mark(MAX_LINE_BYTES + 2);
             String line = line(text, before >= skippedLines);
             if (line != null && (line.startsWith("PK\3\4") || line.indexOf(0) >= 0)) {
-                throw new IllegalArgumentException("the input is not text; save a spreadsheet as CSV first, or specify its encoding with --encoding");
+                throw new IllegalArgumentException(
+                        "the input is not text; save a spreadsheet as CSV first, or specify its encoding with"
+                                + " --encoding");
             }
             if (line != null && line.matches("(?i)\"?sep=.\"?\\s*")) {
                 // Excel's declaration of the delimiter.
@@ -38,7 +41,12 @@ record CsvDialect(Reader rest, char delimiter, boolean isDelimiterAssumed, boole
             } else if (line == null || before >= skippedLines && !line.isBlank()) {
                 text.reset();
                 Character found = delimiter != null || line == null ? delimiter : detectDelimiter(line);
-                return new CsvDialect(text, found == null ? ',' : found, found == null, found != null && hasSpaceAfterDelimiter(line, found), before);
+                return new CsvDialect(
+                        text,
+                        found == null ? ',' : found,
+                        found == null,
+                        found != null && hasSpaceAfterDelimiter(line, found),
+                        before);
             }
             if (line.endsWith("\r")) {
                 skip(text, "\n");
@@ -65,9 +73,12 @@ record CsvDialect(Reader rest, char delimiter, boolean isDelimiterAssumed, boole
                 return line.append((char) next).toString();
             }
             if (line.length() == MAX_LINE_BYTES) {
-                throw new IllegalArgumentException("the header is longer than " + (MAX_LINE_BYTES >> 20) + " MB; check that the input is CSV and that its quotes are closed");
+                throw new IllegalArgumentException("the header is longer than " + (MAX_LINE_BYTES >> 20)
+                        + " MB; check that the input is CSV and that its quotes are closed");
             }
-            isQuoted ^= respectQuotes && next == '"' && (isQuoted || line.isEmpty() || (DELIMITERS + '"').indexOf(line.charAt(line.length() - 1)) >= 0);
+            isQuoted ^= respectQuotes
+                    && next == '"'
+                    && (isQuoted || line.isEmpty() || (DELIMITERS + '"').indexOf(line.charAt(line.length() - 1)) >= 0);
             line.append((char) next);
         }
         return line.isEmpty() ? null : line.toString();
@@ -76,17 +87,27 @@ record CsvDialect(Reader rest, char delimiter, boolean isDelimiterAssumed, boole
     /** @return the most frequent delimiter outside quotes; null if there is none */
     private static Character detectDelimiter(String header) {
         String unquoted = withoutQuoted(header);
-        long maxCount = DELIMITERS.chars().mapToLong(candidate -> count(unquoted, candidate)).max().orElseThrow();
-        List<Character> found = DELIMITERS.chars().filter(candidate -> maxCount > 0 && count(unquoted, candidate) == maxCount).mapToObj(candidate -> (char) candidate).toList();
+        long maxCount = DELIMITERS
+                .chars()
+                .mapToLong(candidate -> count(unquoted, candidate))
+                .max()
+                .orElseThrow();
+        List<Character> found = DELIMITERS
+                .chars()
+                .filter(candidate -> maxCount > 0 && count(unquoted, candidate) == maxCount)
+                .mapToObj(candidate -> (char) candidate)
+                .toList();
         if (found.size() > 1) {
-            throw new IllegalArgumentException("the header has as many '" + found.get(0) + "' as '" + found.get(1) + "'; specify the delimiter with --delimiter");
+            throw new IllegalArgumentException("the header has as many '" + found.get(0) + "' as '" + found.get(1)
+                    + "'; specify the delimiter with --delimiter");
         }
         return found.isEmpty() ? null : found.getFirst();
     }
 
     private static boolean hasSpaceAfterDelimiter(String header, char delimiter) {
         String unquoted = header == null ? "" : withoutQuoted(header);
-        return unquoted.indexOf(delimiter) >= 0 && unquoted.replace(delimiter + " ", "").indexOf(delimiter) < 0;
+        return unquoted.indexOf(delimiter) >= 0
+                && unquoted.replace(delimiter + " ", "").indexOf(delimiter) < 0;
     }
 
     private static String withoutQuoted(String line) {

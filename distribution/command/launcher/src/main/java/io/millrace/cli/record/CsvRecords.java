@@ -52,11 +52,15 @@ public final class CsvRecords {
      * @param keyColumn null for records without keys
      * @throws IllegalArgumentException if the header cannot be used
      */
-    public CsvRecords(InputStream input, Character delimiter, int skippedLines, String keyColumn, Consumer<String> warnings) throws IOException {
+    public CsvRecords(
+            InputStream input, Character delimiter, int skippedLines, String keyColumn, Consumer<String> warnings)
+            throws IOException {
         this.dialect = CsvDialect.read(input, delimiter, skippedLines);
         this.warnings = warnings;
         this.row = dialect.linesBefore();
-        csv = new CsvFactory().configure(CsvParser.Feature.TRIM_SPACES, dialect.hasSpaceAfterDelimiter()).createParser(dialect.rest());
+        csv = new CsvFactory()
+                .configure(CsvParser.Feature.TRIM_SPACES, dialect.hasSpaceAfterDelimiter())
+                .createParser(dialect.rest());
         csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(dialect.delimiter()));
         header = nextNonBlankRow();
         if (header == null) {
@@ -65,12 +69,14 @@ public final class CsvRecords {
         names = names();
         keyIndex = keyColumn == null ? -1 : names.indexOf(keyColumn);
         if (keyColumn != null && keyIndex < 0) {
-            throw new IllegalArgumentException("column '" + keyColumn + "' does not exist; the header has " + Printable.of(String.join(", ", names)) + HEADER_ADVICE);
+            throw new IllegalArgumentException("column '" + keyColumn + "' does not exist; the header has "
+                    + Printable.of(String.join(", ", names)) + HEADER_ADVICE);
         }
     }
 
     private List<String> names() {
-        List<String> columns = new ArrayList<>(header.stream().map(name -> name.replace('\u00a0', ' ').strip()).toList());
+        List<String> columns = new ArrayList<>(
+                header.stream().map(name -> name.replace('\u00a0', ' ').strip()).toList());
         // Spreadsheets pad rows to the widest one.
         while (columns.size() > 1 && columns.getLast().isEmpty()) {
             columns.removeLast();
@@ -78,11 +84,15 @@ public final class CsvRecords {
         Set<String> seen = new HashSet<>();
         for (String name : columns) {
             if (!name.isEmpty() && !seen.add(name)) {
-                throw new IllegalArgumentException("the header (row " + row + ") has the column '" + Printable.of(name) + "' twice; rename one" + HEADER_ADVICE);
+                throw new IllegalArgumentException("the header (row " + row + ") has the column '" + Printable.of(name)
+                        + "' twice; rename one" + HEADER_ADVICE);
             }
         }
-        columns.stream().filter(name -> name.matches("-?[\\d.,]+")).findFirst()
-                .ifPresent(name -> warnings.accept("row " + row + " is taken as the header, although its column '" + name + "' looks like data"));
+        columns.stream()
+                .filter(name -> name.matches("-?[\\d.,]+"))
+                .findFirst()
+                .ifPresent(name -> warnings.accept(
+                        "row " + row + " is taken as the header, although its column '" + name + "' looks like data"));
         return columns;
     }
 
@@ -95,7 +105,9 @@ public final class CsvRecords {
     public InputRecord next() throws IOException {
         // A one-column header is often a title line. Read ahead, so that the error comes before any record is written.
         boolean readsAhead = dialect.isDelimiterAssumed() && records == 0;
-        for (InputRecord record = readsAhead ? read() : null; record != null; record = records < MAX_PREAMBLE_ROWS ? read() : null) {
+        for (InputRecord record = readsAhead ? read() : null;
+                record != null;
+                record = records < MAX_PREAMBLE_ROWS ? read() : null) {
             readAhead.add(record);
         }
         return readAhead.isEmpty() ? read() : readAhead.remove();
@@ -123,22 +135,34 @@ public final class CsvRecords {
             json.writeEndObject();
         }
         boolean hasKey = keyIndex >= 0 && !cells.get(keyIndex).isEmpty();
-        return new InputRecord("row " + row, hasKey ? cells.get(keyIndex).getBytes(StandardCharsets.UTF_8) : null, value.toString().getBytes(StandardCharsets.UTF_8));
+        return new InputRecord(
+                "row " + row,
+                hasKey ? cells.get(keyIndex).getBytes(StandardCharsets.UTF_8) : null,
+                value.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private void check(List<String> cells) {
         String advice = records < MAX_PREAMBLE_ROWS ? HEADER_ADVICE : "";
         if (cells.size() < names.size() || cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
-            throw new IllegalArgumentException("row " + row + " has " + cells.size() + (cells.size() == 1 ? " field" : " fields") + ", but the header has " + names.size()
-                    + (cells.size() > names.size() ? "; a field that contains '" + Character.toString(dialect.delimiter()).replace("\t", "\\t") + "' needs quotes" : "") + advice);
+            throw new IllegalArgumentException("row " + row + " has " + cells.size()
+                    + (cells.size() == 1 ? " field" : " fields") + ", but the header has " + names.size()
+                    + (cells.size() > names.size()
+                            ? "; a field that contains '"
+                                    + Character.toString(dialect.delimiter()).replace("\t", "\\t") + "' needs quotes"
+                            : "")
+                    + advice);
         }
         for (int i = 0; i < names.size(); i++) {
             if (names.get(i).isEmpty() && !cells.get(i).isBlank()) {
-                throw new IllegalArgumentException("row " + row + " has a value in column " + (i + 1) + ", which has no name in the header; name it" + advice);
+                throw new IllegalArgumentException("row " + row + " has a value in column " + (i + 1)
+                        + ", which has no name in the header; name it" + advice);
             }
         }
-        if (records < MAX_PREAMBLE_ROWS && dialect.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(c -> c != ',' && CsvDialect.DELIMITERS.indexOf(c) >= 0)) {
-            throw new IllegalArgumentException("the header has one column, but row " + row + " seems to have several; if one column is correct, pass --delimiter ," + advice);
+        if (records < MAX_PREAMBLE_ROWS
+                && dialect.isDelimiterAssumed()
+                && cells.getFirst().chars().anyMatch(c -> c != ',' && CsvDialect.DELIMITERS.indexOf(c) >= 0)) {
+            throw new IllegalArgumentException("the header has one column, but row " + row
+                    + " seems to have several; if one column is correct, pass --delimiter ," + advice);
         }
     }
 
@@ -158,8 +182,12 @@ public final class CsvRecords {
                 }
             }
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("row " + row + " is not valid CSV: " + Printable.of(e.getOriginalMessage().lines().findFirst().orElse(""))
-                    + "; a quote inside a quoted field must be doubled", e);
+            throw new IllegalArgumentException(
+                    "row " + row + " is not valid CSV: "
+                            + Printable.of(
+                                    e.getOriginalMessage().lines().findFirst().orElse(""))
+                            + "; a quote inside a quoted field must be doubled",
+                    e);
         }
     }
 
@@ -173,7 +201,9 @@ public final class CsvRecords {
         }
         if (!hasWarnedOfEncoding) {
             hasWarnedOfEncoding = true;
-            warnings.accept("row " + row + " is not UTF-8 and is read as Windows-1252, as Excel saves it in Western locales; specify another encoding with --encoding");
+            warnings.accept("row " + row
+                    + " is not UTF-8 and is read as Windows-1252, as Excel saves it in Western locales;"
+                    + " specify another encoding with --encoding");
         }
         return new String(bytes, Charset.forName("windows-1252"));
     }

@@ -13,7 +13,8 @@ import org.apache.kafka.common.header.Header;
  * @param partition null to choose it by the key
  * @param timestamp milliseconds since 1970; null for now
  */
-public record InputRecord(String label, byte[] key, byte[] value, Integer partition, Long timestamp, List<Header> headers) {
+public record InputRecord(
+        String label, byte[] key, byte[] value, Integer partition, Long timestamp, List<Header> headers) {
 
     public InputRecord(String label, byte[] key, byte[] value) {
         this(label, key, value, null, null, List.of());
@@ -21,7 +22,15 @@ public record InputRecord(String label, byte[] key, byte[] value, Integer partit
 
     /** Returns a copy with another key and value, and additional headers. */
     public InputRecord withContent(byte[] otherKey, byte[] otherValue, List<Header> added) {
-        return new InputRecord(label, otherKey, otherValue, partition, timestamp, added.isEmpty() ? headers : Stream.concat(headers.stream(), added.stream()).toList());
+        return new InputRecord(
+                label,
+                otherKey,
+                otherValue,
+                partition,
+                timestamp,
+                added.isEmpty()
+                        ? headers
+                        : Stream.concat(headers.stream(), added.stream()).toList());
     }
 
     public InputRecord withoutPartition() {

@@ -31,8 +31,12 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
         EXPORTED
     }
 
-    private static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()).build();
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
     private static final List<String> METADATA = List.of("topic", "partition", "offset", "timestamp", "headers");
     private static final List<String> CONTENT = List.of("key", "key_base64", "value", "value_base64");
     private static final int MIN_METADATA_FIELDS = 3;
@@ -52,7 +56,9 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
         }
         boolean hasValue = fields.contains("value") || fields.contains("value_base64");
         CONTENT.forEach(fields::remove);
-        return !hasValue || !METADATA.containsAll(fields) ? Resemblance.NONE : fields.size() >= MIN_METADATA_FIELDS ? Resemblance.EXPORTED : Resemblance.SOME;
+        return !hasValue || !METADATA.containsAll(fields)
+                ? Resemblance.NONE
+                : fields.size() >= MIN_METADATA_FIELDS ? Resemblance.EXPORTED : Resemblance.SOME;
     }
 
     /**
@@ -71,8 +77,12 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
             }
             return record;
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(label + " is not one JSON object: " + Printable.of(e.getOriginalMessage().lines().findFirst().orElse(""))
-                    + "; 'jq -c' writes one object per line", e);
+            throw new IllegalArgumentException(
+                    label + " is not one JSON object: "
+                            + Printable.of(
+                                    e.getOriginalMessage().lines().findFirst().orElse(""))
+                            + "; 'jq -c' writes one object per line",
+                    e);
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException(label + ": " + Printable.of(String.valueOf(e.getMessage())), e);
         }
@@ -80,7 +90,8 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
 
     private InputRecord record(String label, JsonParser json, String text) throws IOException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
-            throw new IllegalArgumentException("a record must be a JSON object such as {\"key\":\"k\",\"value\":\"v\"}");
+            throw new IllegalArgumentException(
+                    "a record must be a JSON object such as {\"key\":\"k\",\"value\":\"v\"}");
         }
         Set<String> seen = new HashSet<>();
         byte[] key = null;
@@ -98,14 +109,22 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
                 case "headers" -> headers = headers(json, text);
                 // These only describe where the record came from.
                 case "topic", "offset" -> json.skipChildren();
-                default -> throw new IllegalArgumentException("a record has no field '" + field + "'; valid fields are " + String.join(", ", CONTENT) + ", "
-                        + String.join(", ", METADATA) + ". To write each line as a value, use --input lines");
+                default ->
+                    throw new IllegalArgumentException("a record has no field '" + field + "'; valid fields are "
+                            + String.join(", ", CONTENT) + ", " + String.join(", ", METADATA)
+                            + ". To write each line as a value, use --input lines");
             }
         }
         if (!seen.contains("value")) {
             throw new IllegalArgumentException("the field 'value' is missing; a tombstone has \"value\":null");
         }
-        return new InputRecord(label, key, value, partition == null ? null : partition.intValue(), timestamp == null || timestamp == NO_TIMESTAMP ? null : timestamp, headers);
+        return new InputRecord(
+                label,
+                key,
+                value,
+                partition == null ? null : partition.intValue(),
+                timestamp == null || timestamp == NO_TIMESTAMP ? null : timestamp,
+                headers);
     }
 
     /** Returns the name of the current field and advances to its value. Rejects duplicates. */
@@ -123,9 +142,12 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return null;
         }
-        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                || json.getLongValue() < min || json.getLongValue() > max) {
-            throw new IllegalArgumentException("'" + field + "' must be an integer from 0 to " + max + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
+        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT
+                || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                || json.getLongValue() < min
+                || json.getLongValue() > max) {
+            throw new IllegalArgumentException("'" + field + "' must be an integer from 0 to " + max
+                    + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
         }
         return json.getLongValue();
     }
@@ -163,7 +185,8 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
     }
 
     /** @param option the command-line option that sets the type; null if there is none */
-    private static byte[] content(JsonParser json, String text, String field, SerdeType type, String option) throws IOException {
+    private static byte[] content(JsonParser json, String text, String field, SerdeType type, String option)
+            throws IOException {
         JsonToken token = json.currentToken();
         if (token == JsonToken.VALUE_NULL) {
             return null;
@@ -175,10 +198,13 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
             // As written, so that no number is rounded.
             int start = (int) json.currentTokenLocation().getCharOffset();
             json.skipChildren();
-            return utf8(field, text.substring(start, (int) json.currentTokenLocation().getCharOffset() + 1));
+            return utf8(
+                    field,
+                    text.substring(start, (int) json.currentTokenLocation().getCharOffset() + 1));
         }
         if (token.isNumeric() && type == SerdeType.TEXT) {
-            throw new IllegalArgumentException("'" + field + "' is a number; put it in quotes to write it as text" + (option == null ? "" : ", or pass the same " + option + " as to consume"));
+            throw new IllegalArgumentException("'" + field + "' is a number; put it in quotes to write it as text"
+                    + (option == null ? "" : ", or pass the same " + option + " as to consume"));
         }
         return utf8(field, json.getText());
     }
@@ -204,7 +230,8 @@ public record JsonRecords(SerdeType keyType, SerdeType valueType) {
             encoded.get(bytes);
             return bytes;
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("'" + field + "' contains an unpaired surrogate, which UTF-8 cannot encode", e);
+            throw new IllegalArgumentException(
+                    "'" + field + "' contains an unpaired surrogate, which UTF-8 cannot encode", e);
         }
     }
 }

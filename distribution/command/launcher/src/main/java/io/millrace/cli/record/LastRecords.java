@@ -16,8 +16,10 @@ public final class LastRecords {
 
     private record Entry(long time, ConsumerRecord<byte[], byte[]> record) {}
 
-    private static final Comparator<Entry> ORDER = Comparator.comparingLong(Entry::time).thenComparing(entry -> entry.record().topic())
-            .thenComparingInt(entry -> entry.record().partition()).thenComparingLong(entry -> entry.record().offset());
+    private static final Comparator<Entry> ORDER = Comparator.comparingLong(Entry::time)
+            .thenComparing(entry -> entry.record().topic())
+            .thenComparingInt(entry -> entry.record().partition())
+            .thenComparingLong(entry -> entry.record().offset());
 
     private final int count;
     private final PriorityQueue<Entry> retained = new PriorityQueue<>(ORDER);
@@ -48,7 +50,10 @@ public final class LastRecords {
 
     /** Returns whether earlier records of the partition could still be among the last N. */
     public boolean needsEarlier(TopicPartition partition) {
-        return added.getOrDefault(partition, 0L) < count && (retained.size() < count || firstTimes.getOrDefault(partition, Long.MAX_VALUE) > retained.element().time());
+        return added.getOrDefault(partition, 0L) < count
+                && (retained.size() < count
+                        || firstTimes.getOrDefault(partition, Long.MAX_VALUE)
+                                > retained.element().time());
     }
 
     /** Returns the records, oldest first. */

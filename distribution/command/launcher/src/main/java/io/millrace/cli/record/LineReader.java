@@ -74,7 +74,8 @@ public final class LineReader {
             while (lineEnd() == to && to < buffer.length && !isEof) {
                 fill();
             }
-            endsAtReturn = lineEnd() == to && (isEof || IntStream.range(0, to - 1).anyMatch(at -> buffer[at] == '\r'));
+            endsAtReturn =
+                    lineEnd() == to && (isEof || IntStream.range(0, to - 1).anyMatch(at -> buffer[at] == '\r'));
         }
         ByteArrayOutputStream line = null;
         while (true) {
@@ -95,7 +96,8 @@ public final class LineReader {
             }
             int end = lineEnd();
             if (end - from + (line == null ? 0 : line.size()) > limit) {
-                throw new IOException("line " + (number + 1) + " is longer than " + (limit >> 20) + " MB, the maximum record size");
+                throw new IOException(
+                        "line " + (number + 1) + " is longer than " + (limit >> 20) + " MB, the maximum record size");
             }
             boolean ended = end < to;
             isAfterReturn = ended && buffer[end] == '\r';
@@ -114,7 +116,11 @@ public final class LineReader {
     }
 
     private byte[] finishLine(byte[] line) {
-        int begin = number++ == 0 && line.length >= UTF_8_BOM.length && Arrays.equals(line, 0, UTF_8_BOM.length, UTF_8_BOM, 0, UTF_8_BOM.length) ? UTF_8_BOM.length : 0;
+        int begin = number++ == 0
+                        && line.length >= UTF_8_BOM.length
+                        && Arrays.equals(line, 0, UTF_8_BOM.length, UTF_8_BOM, 0, UTF_8_BOM.length)
+                ? UTF_8_BOM.length
+                : 0;
         int end = line.length > begin && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
         return begin == 0 && end == line.length ? line : Arrays.copyOfRange(line, begin, end);
     }

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 public sealed interface Position {
 
     /** The formats that {@link #parse} accepts, for help and error messages. */
-    String FORMATS = "beginning or earliest, end or latest, an offset such as 1200, a time such as 2026-01-31T14:00, 14:00 or 1769864400000 (milliseconds since 1970), "
-            + "or a duration before now, such as 90s, 10m, 2h or 7d";
+    String FORMATS =
+            "beginning or earliest, end or latest, an offset such as 1200, a time such as 2026-01-31T14:00, 14:00 or"
+                    + " 1769864400000 (milliseconds since 1970), or a duration before now, such as 90s, 10m, 2h or 7d";
 
     record Beginning() implements Position {}
 
@@ -28,11 +29,14 @@ public sealed interface Position {
 
         /** The years 2001 to 2286 in milliseconds. */
         private static final long FIRST_TIMESTAMP = 1_000_000_000_000L;
+
         private static final long LAST_TIMESTAMP = 9_999_999_999_999L;
 
         /** Returns whether this is really a timestamp in milliseconds: it has 13 digits and no end offset does. */
         public boolean isTimestamp(Collection<Long> endOffsets) {
-            return offset >= FIRST_TIMESTAMP && offset <= LAST_TIMESTAMP && endOffsets.stream().allMatch(end -> end < FIRST_TIMESTAMP);
+            return offset >= FIRST_TIMESTAMP
+                    && offset <= LAST_TIMESTAMP
+                    && endOffsets.stream().allMatch(end -> end < FIRST_TIMESTAMP);
         }
     }
 
@@ -41,7 +45,8 @@ public sealed interface Position {
 
     Pattern NUMBER = Pattern.compile("\\d{1,18}");
     Pattern AGO = Pattern.compile("(\\d{1,9})(s|m|h|d)");
-    Map<String, Duration> UNITS = Map.of("s", Duration.ofSeconds(1), "m", Duration.ofMinutes(1), "h", Duration.ofHours(1), "d", Duration.ofDays(1));
+    Map<String, Duration> UNITS = Map.of(
+            "s", Duration.ofSeconds(1), "m", Duration.ofMinutes(1), "h", Duration.ofHours(1), "d", Duration.ofDays(1));
 
     /**
      * @param clock provides the current time, and the zone for times that have none
@@ -69,8 +74,11 @@ public sealed interface Position {
         if (text.matches(".*T.*(Z|[+-]\\d\\d:?\\d\\d)")) {
             return OffsetDateTime.parse(text).toInstant();
         }
-        LocalDateTime local = text.contains("T") ? LocalDateTime.parse(text)
-                : text.contains(":") ? LocalTime.parse(text).atDate(LocalDate.now(clock)) : LocalDate.parse(text).atStartOfDay();
+        LocalDateTime local = text.contains("T")
+                ? LocalDateTime.parse(text)
+                : text.contains(":")
+                        ? LocalTime.parse(text).atDate(LocalDate.now(clock))
+                        : LocalDate.parse(text).atStartOfDay();
         return local.atZone(clock.getZone()).toInstant();
     }
 }

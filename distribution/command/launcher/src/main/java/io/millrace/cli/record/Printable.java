@@ -18,7 +18,10 @@ public final class Printable {
         }
         StringBuilder escaped = new StringBuilder();
         for (byte each : bytes) {
-            escaped.append(each >= ' ' && each < 0x7f ? Character.toString(each) : "\\x" + HexFormat.of().toHexDigits(each));
+            escaped.append(
+                    each >= ' ' && each < 0x7f
+                            ? Character.toString(each)
+                            : "\\x" + HexFormat.of().toHexDigits(each));
         }
         return escaped.toString();
     }
@@ -50,7 +53,10 @@ public final class Printable {
     /** @return null if the bytes are not valid UTF-8 */
     static String utf8(byte[] bytes) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
         } catch (CharacterCodingException _) {
             return null;
         }
@@ -58,6 +64,9 @@ public final class Printable {
 
     /** Matches control characters except tab, line separators, and bidirectional formatting characters. */
     private static boolean needsEscape(int code) {
-        return code < ' ' && code != '\t' || code >= 0x7f && code < 0xa0 || code >= 0x2028 && code <= 0x202e || code >= 0x2066 && code <= 0x2069;
+        return code < ' ' && code != '\t'
+                || code >= 0x7f && code < 0xa0
+                || code >= 0x2028 && code <= 0x202e
+                || code >= 0x2066 && code <= 0x2069;
     }
 }

@@ -19,7 +19,8 @@ import org.apache.kafka.common.header.Header;
 public record RecordFormatter(String format, SerdeType keyType, SerdeType valueType, boolean escape) {
 
     /** The placeholders of a format, for help and error messages. */
-    public static final String PLACEHOLDERS = "%%k key, %%v value, %%t topic, %%p partition, %%o offset, %%T timestamp, %%h headers, \\t, \\n";
+    public static final String PLACEHOLDERS =
+            "%%k key, %%v value, %%t topic, %%p partition, %%o offset, %%T timestamp, %%h headers, \\t, \\n";
 
     private static final byte[] EMPTY = {};
 
@@ -30,8 +31,8 @@ public record RecordFormatter(String format, SerdeType keyType, SerdeType valueT
             if (c == '%' || c == '\\') {
                 i++;
                 if (i == format.length() || (c == '%' ? "kvstpoTh%" : "tnr0\\").indexOf(format.charAt(i)) < 0) {
-                    throw new IllegalArgumentException("'" + format.substring(i - 1, Math.min(i + 1, format.length())) + "' is not a valid placeholder; use "
-                            + PLACEHOLDERS.replace("%%", "%"));
+                    throw new IllegalArgumentException("'" + format.substring(i - 1, Math.min(i + 1, format.length()))
+                            + "' is not a valid placeholder; use " + PLACEHOLDERS.replace("%%", "%"));
                 }
             }
         }
@@ -54,17 +55,19 @@ public record RecordFormatter(String format, SerdeType keyType, SerdeType valueT
     }
 
     private void fill(ByteArrayOutputStream line, ConsumerRecord<byte[], byte[]> record) {
-        String rest = format.endsWith("\\n") && !format.endsWith("\\\\n") ? format.substring(0, format.length() - 2) : format;
+        String rest =
+                format.endsWith("\\n") && !format.endsWith("\\\\n") ? format.substring(0, format.length() - 2) : format;
         for (int i = 0; i < rest.length(); i++) {
             char c = rest.charAt(i);
             if (c == '\\') {
-                line.write(switch (rest.charAt(++i)) {
-                    case 't' -> '\t';
-                    case 'n' -> '\n';
-                    case 'r' -> '\r';
-                    case '0' -> 0;
-                    default -> '\\';
-                });
+                line.write(
+                        switch (rest.charAt(++i)) {
+                            case 't' -> '\t';
+                            case 'n' -> '\n';
+                            case 'r' -> '\r';
+                            case '0' -> 0;
+                            default -> '\\';
+                        });
             } else if (c == '%') {
                 line.writeBytes(field(rest.charAt(++i), record));
             } else {
@@ -91,7 +94,8 @@ public record RecordFormatter(String format, SerdeType keyType, SerdeType valueT
     private byte[] headers(ConsumerRecord<byte[], byte[]> record) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (Header header : record.headers()) {
-            all.writeBytes(bytes((all.size() == 0 ? "" : ",") + (escape ? Printable.of(header.key()) : header.key()) + "="));
+            all.writeBytes(
+                    bytes((all.size() == 0 ? "" : ",") + (escape ? Printable.of(header.key()) : header.key()) + "="));
             all.writeBytes(text(header.value(), SerdeType.TEXT));
         }
         return all.toByteArray();

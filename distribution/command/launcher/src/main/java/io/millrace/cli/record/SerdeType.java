@@ -7,8 +7,13 @@ import java.util.Locale;
 
 /** The type of a key or value, in the binary format of Kafka's serializers. */
 public enum SerdeType {
-
-    TEXT(0), SHORT(Short.BYTES), INT(Integer.BYTES), LONG(Long.BYTES), FLOAT(Float.BYTES), DOUBLE(Double.BYTES), HEX(0),
+    TEXT(0),
+    SHORT(Short.BYTES),
+    INT(Integer.BYTES),
+    LONG(Long.BYTES),
+    FLOAT(Float.BYTES),
+    DOUBLE(Double.BYTES),
+    HEX(0),
     /** JSON text that the topic's converter produces from the bytes, or turns into bytes. */
     CONVERTER(0);
 
@@ -24,7 +29,8 @@ public enum SerdeType {
      */
     Object deserialize(byte[] bytes) {
         if (length > 0 && bytes.length != length) {
-            throw new IllegalArgumentException("cannot read " + bytes.length + " bytes as " + this + "; expected " + length + " bytes");
+            throw new IllegalArgumentException(
+                    "cannot read " + bytes.length + " bytes as " + this + "; expected " + length + " bytes");
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return switch (this) {

@@ -106,7 +106,11 @@ public final class Utf8Input extends InputStream {
             position = 0;
             return true;
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the input is not valid " + charset + "; specify its encoding with --encoding, or write its bytes unchanged with --encoding binary", e);
+            throw new IllegalArgumentException(
+                    "the input is not valid " + charset
+                            + "; specify its encoding with --encoding, or write its bytes unchanged with --encoding"
+                            + " binary",
+                    e);
         }
     }
 }

@@ -76,10 +76,29 @@ public record Certificates(Path directory) {
             if (Files.exists(caCertificate())) {
                 importCa(store, password);
             } else {
-                keytool(password, store, CA_ALIAS, "CN=Millrace authority", CA_VALIDITY_DAYS, "-ext", "bc:critical=ca:true", "-ext", "ku:critical=keyCertSign,cRLSign");
+                keytool(
+                        password,
+                        store,
+                        CA_ALIAS,
+                        "CN=Millrace authority",
+                        CA_VALIDITY_DAYS,
+                        "-ext",
+                        "bc:critical=ca:true",
+                        "-ext",
+                        "ku:critical=keyCertSign,cRLSign");
             }
             all.addAll(node.currentNames());
-            keytool(password, store, NODE_ALIAS, "CN=Millrace node", NODE_VALIDITY_DAYS, "-signer", CA_ALIAS, "-ext", "san=" + subjectAltNames(all), "-ext",
+            keytool(
+                    password,
+                    store,
+                    NODE_ALIAS,
+                    "CN=Millrace node",
+                    NODE_VALIDITY_DAYS,
+                    "-signer",
+                    CA_ALIAS,
+                    "-ext",
+                    "san=" + subjectAltNames(all),
+                    "-ext",
                     "eku=serverAuth,clientAuth");
             write(store, password, node);
         } catch (GeneralSecurityException e) {
@@ -95,13 +114,20 @@ public record Certificates(Path directory) {
             return List.of();
         }
         try (var in = Files.newInputStream(certificate())) {
-            Collection<List<?>> names = ((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in)).getSubjectAlternativeNames();
-            return names == null ? List.of() : names.stream().map(name -> String.valueOf(name.get(1))).toList();
+            Collection<List<?>> names = ((X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(in))
+                    .getSubjectAlternativeNames();
+            return names == null
+                    ? List.of()
+                    : names.stream().map(name -> String.valueOf(name.get(1))).toList();
         }
     }
 
     private static String subjectAltNames(List<String> names) {
-        return names.stream().distinct().map(name -> (isAddress(name) ? "ip:" : "dns:") + name).collect(Collectors.joining(","));
+        return names.stream()
+                .distinct()
+                .map(name -> (isAddress(name) ? "ip:" : "dns:") + name)
+                .collect(Collectors.joining(","));
     }
 
     private static boolean isAddress(String name) {
@@ -110,26 +136,54 @@ public record Certificates(Path directory) {
 
     private void importCa(Path store, String password) throws IOException, GeneralSecurityException {
         if (!Files.exists(caKey())) {
-            throw new IOException("the CA certificate " + caCertificate() + " exists, but its private key " + caKey() + " does not; for a node that joined a cluster,"
-                    + " run 'millrace secure --node HOST --out DIR' on the machine that has the key, and copy DIR/tls here. If the key is lost, remove the directory " + directory
+            throw new IOException("the CA certificate " + caCertificate() + " exists, but its private key " + caKey()
+                    + " does not; for a node that joined a cluster, run 'millrace secure --node HOST --out DIR' on the"
+                    + " machine that has the key, and copy DIR/tls here. If the key is lost, remove the directory "
+                    + directory
                     + " to create a new CA, and distribute its certificate to all clients");
         }
         KeyStore keys = KeyStore.getInstance("PKCS12");
         keys.load(null, null);
         String pem = Files.readString(caKey());
-        PrivateKey key = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.replaceAll("-----[^-]+-----", ""))));
+        PrivateKey key = KeyFactory.getInstance("EC")
+                .generatePrivate(
+                        new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.replaceAll("-----[^-]+-----", ""))));
         try (var in = Files.newInputStream(caCertificate())) {
-            keys.setKeyEntry(CA_ALIAS, key, password.toCharArray(), new Certificate[] {CertificateFactory.getInstance("X.509").generateCertificate(in)});
+            keys.setKeyEntry(CA_ALIAS, key, password.toCharArray(), new Certificate[] {
+                CertificateFactory.getInstance("X.509").generateCertificate(in)
+            });
         }
         try (var out = Files.newOutputStream(store)) {
             keys.store(out, password.toCharArray());
         }
     }
 
-    private static void keytool(String password, Path store, String alias, String name, int days, String... extraArguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", alias, "-dname", name,
-                "-keyalg", "EC", "-groupname", "secp256r1", "-startdate", "-1H", "-validity", Integer.toString(days), "-storetype", "PKCS12", "-keystore", store.toString(),
-                "-storepass:env", PASSWORD, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
+    private static void keytool(
+            String password, Path store, String alias, String name, int days, String... extraArguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-genkeypair",
+                "-alias",
+                alias,
+                "-dname",
+                name,
+                "-keyalg",
+                "EC",
+                "-groupname",
+                "secp256r1",
+                "-startdate",
+                "-1H",
+                "-validity",
+                Integer.toString(days),
+                "-storetype",
+                "PKCS12",
+                "-keystore",
+                store.toString(),
+                "-storepass:env",
+                PASSWORD,
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC"));
         command.addAll(List.of(extraArguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put(PASSWORD, password);
@@ -161,10 +215,13 @@ public record Certificates(Path directory) {
             PrivateFile.replace(target.caCertificate(), signer);
         }
         PrivateFile.write(target.key(), pem("PRIVATE KEY", node.getPrivateKey().getEncoded()));
-        PrivateFile.replace(target.certificate(), pem("CERTIFICATE", node.getCertificate().getEncoded()) + signer);
+        PrivateFile.replace(
+                target.certificate(), pem("CERTIFICATE", node.getCertificate().getEncoded()) + signer);
     }
 
     private static String pem(String type, byte[] content) {
-        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder(PEM_LINE, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type + "-----\n";
+        return "-----BEGIN " + type + "-----\n"
+                + Base64.getMimeEncoder(PEM_LINE, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type
+                + "-----\n";
     }
 }

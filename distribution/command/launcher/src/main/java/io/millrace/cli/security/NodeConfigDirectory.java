@@ -14,12 +14,19 @@ import java.util.stream.Collectors;
 public final class NodeConfigDirectory {
 
     /** Settings that must be the same on all nodes, because clients may connect to any of them. */
-    private static final List<String> CLUSTER_WIDE = List.of("listen.protocol", "super.users", "authorizer.class.name", "allow.everyone.if.no.acl.found", "http.encrypt",
-            "connections.max.reauth.ms", "sasl.", "cluster.ssl.names");
+    private static final List<String> CLUSTER_WIDE = List.of(
+            "listen.protocol",
+            "super.users",
+            "authorizer.class.name",
+            "allow.everyone.if.no.acl.found",
+            "http.encrypt",
+            "connections.max.reauth.ms",
+            "sasl.",
+            "cluster.ssl.names");
+
     private static final String SETTINGS = "millrace.properties";
 
-    private NodeConfigDirectory() {
-    }
+    private NodeConfigDirectory() {}
 
     /** Returns whether the host is a loopback name or address. */
     public static boolean isLocal(String host) {
@@ -48,11 +55,13 @@ public final class NodeConfigDirectory {
      * @param ca the cluster's CA
      * @param sourceSettings the settings of the node that has the CA
      */
-    public static void write(Path directory, String host, Certificates ca, Map<String, String> sourceSettings) throws IOException {
+    public static void write(Path directory, String host, Certificates ca, Map<String, String> sourceSettings)
+            throws IOException {
         Path settings = directory.resolve(SETTINGS);
         boolean exists = Files.exists(settings);
         if (exists && !TextFile.read(settings).properties().containsKey("ssl.certificate")) {
-            throw new IOException(settings + " already exists and was not written by this command; specify another directory with --out");
+            throw new IOException(settings
+                    + " already exists and was not written by this command; specify another directory with --out");
         }
         List<String> names = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
         names.add(host);
@@ -68,7 +77,12 @@ public final class NodeConfigDirectory {
         });
         nodeSettings.put("ssl.certificate", "tls/node.crt");
         nodeSettings.put("ssl.key", "tls/node.key");
-        PrivateFile.write(settings, "# A node of a cluster with TLS and SASL authentication; written by 'millrace secure --node'.\n"
-                + nodeSettings.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue().replace("\\", "\\\\") + "\n").collect(Collectors.joining()));
+        PrivateFile.write(
+                settings,
+                "# A node of a cluster with TLS and SASL authentication; written by 'millrace secure --node'.\n"
+                        + nodeSettings.entrySet().stream()
+                                .map(entry ->
+                                        entry.getKey() + "=" + entry.getValue().replace("\\", "\\\\") + "\n")
+                                .collect(Collectors.joining()));
     }
 }

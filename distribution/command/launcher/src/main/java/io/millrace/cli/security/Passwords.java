@@ -20,12 +20,14 @@ public final class Passwords {
     private static final int ITERATIONS = 8192;
     private static final String[] HASHES = {"256", "512"};
 
-    private Passwords() {
-    }
+    private Passwords() {}
 
     /** Returns a random password of letters and digits, which needs no quoting in shells or configuration files. */
     public static String random() {
-        return new SecureRandom().ints(LENGTH, 0, ALPHABET.length()).mapToObj(letter -> ALPHABET.substring(letter, letter + 1)).collect(Collectors.joining());
+        return new SecureRandom()
+                .ints(LENGTH, 0, ALPHABET.length())
+                .mapToObj(letter -> ALPHABET.substring(letter, letter + 1))
+                .collect(Collectors.joining());
     }
 
     /**
@@ -36,7 +38,13 @@ public final class Passwords {
     public static String credentials(String user, String password) {
         StringBuilder lines = new StringBuilder();
         for (String bits : HASHES) {
-            lines.append("SCRAM-SHA-").append(bits).append("\\ ").append(user).append('=').append(credential(bits, password)).append('\n');
+            lines.append("SCRAM-SHA-")
+                    .append(bits)
+                    .append("\\ ")
+                    .append(user)
+                    .append('=')
+                    .append(credential(bits, password))
+                    .append('\n');
         }
         return lines.toString();
     }
@@ -45,11 +53,13 @@ public final class Passwords {
         try {
             byte[] salt = bytes(SALT_BYTES);
             byte[] salted = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)
-                    .generateSecret(new PBEKeySpec(password.toCharArray(), salt, ITERATIONS, Integer.parseInt(bits))).getEncoded();
+                    .generateSecret(new PBEKeySpec(password.toCharArray(), salt, ITERATIONS, Integer.parseInt(bits)))
+                    .getEncoded();
             byte[] storedKey = MessageDigest.getInstance("SHA-" + bits).digest(hmac(bits, salted, "Client Key"));
             Base64.Encoder encoder = Base64.getEncoder();
-            return "salt=" + encoder.encodeToString(salt) + ",stored_key=" + encoder.encodeToString(storedKey) + ",server_key="
-                    + encoder.encodeToString(hmac(bits, salted, "Server Key")) + ",iterations=" + ITERATIONS;
+            return "salt=" + encoder.encodeToString(salt) + ",stored_key=" + encoder.encodeToString(storedKey)
+                    + ",server_key=" + encoder.encodeToString(hmac(bits, salted, "Server Key")) + ",iterations="
+                    + ITERATIONS;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }

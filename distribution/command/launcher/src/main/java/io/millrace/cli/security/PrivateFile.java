@@ -13,14 +13,19 @@ import java.nio.file.attribute.UserPrincipal;
 /** Writes files atomically. Files with secrets are readable only by their owner. */
 public final class PrivateFile {
 
-    private PrivateFile() {
-    }
+    private PrivateFile() {}
 
     /** Writes a file that only its owner can read, if the file system has POSIX permissions. */
     public static void write(Path file, String content) throws IOException {
         boolean isPosix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-        replace(file, content, isPosix ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
-                : new FileAttribute<?>[0]);
+        replace(
+                file,
+                content,
+                isPosix
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                        }
+                        : new FileAttribute<?>[0]);
     }
 
     /** Replaces a file atomically. Without attributes, it gets the default permissions. */

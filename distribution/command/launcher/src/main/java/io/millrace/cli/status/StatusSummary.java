@@ -19,6 +19,7 @@ public final class StatusSummary {
     private static final int COLUMNS = 100;
     /** One line of the screen is left for the prompt. */
     private static final int LINES = 23;
+
     private static final List<String> WORST_FIRST = List.of("FAILED", "DEGRADED", "STARTING");
     private static final Set<String> PROBLEMS = Set.of("FAILED", "DEGRADED");
     private static final int MAX_LAGGING = 5;
@@ -45,22 +46,29 @@ public final class StatusSummary {
 
     private void addProblems() {
         lines.add("state: " + status.get("state"));
-        checks.stream().filter(check -> PROBLEMS.contains(text(check, "state")))
-                .sorted(Comparator.comparingInt(check -> WORST_FIRST.indexOf(text(check, "state")))).forEach(check -> lines.addAll(formatCheck(check)));
+        checks.stream()
+                .filter(check -> PROBLEMS.contains(text(check, "state")))
+                .sorted(Comparator.comparingInt(check -> WORST_FIRST.indexOf(text(check, "state"))))
+                .forEach(check -> lines.addAll(formatCheck(check)));
         List<Map<?, ?>> lagging = objects(status.get("lagging"));
         if (!lagging.isEmpty()) {
             lines.add("lagging:");
             // Users look for their own topics, and internal ones would fill the list.
-            lagging.stream().sorted(Comparator.comparing(partition -> text(partition, "topic").matches("__.*|connect-(configs|offsets|status)")))
-                    .limit(MAX_LAGGING).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
-                    + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync") + " not in the ISR"));
+            lagging.stream()
+                    .sorted(Comparator.comparing(
+                            partition -> text(partition, "topic").matches("__.*|connect-(configs|offsets|status)")))
+                    .limit(MAX_LAGGING)
+                    .forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
+                            + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync")
+                            + " not in the ISR"));
             if (lagging.size() > MAX_LAGGING) {
                 lines.add("  and more; see --all");
             }
         }
         int stuck = objects(status.get("stuck_plugin_threads")).size();
         if (stuck > 0) {
-            lines.add(stuck + (stuck == 1 ? " thread" : " threads") + " of removed plugins did not stop; see 'millrace plugin leaks'");
+            lines.add(stuck + (stuck == 1 ? " thread" : " threads")
+                    + " of removed plugins did not stop; see 'millrace plugin leaks'");
         }
         lines.add("");
     }
@@ -69,7 +77,8 @@ public final class StatusSummary {
     private static List<String> formatCheck(Map<?, ?> check) {
         String state = text(check, "state");
         String detail = text(check, "detail");
-        String line = (state.equals("OK") ? "" : state + " ") + text(check, "kind") + " " + text(check, "name") + (detail.isEmpty() ? "" : ": " + detail);
+        String line = (state.equals("OK") ? "" : state + " ") + text(check, "kind") + " " + text(check, "name")
+                + (detail.isEmpty() ? "" : ": " + detail);
         return line.lines().map(part -> "  " + part).toList();
     }
 
@@ -77,8 +86,10 @@ public final class StatusSummary {
         Map<?, ?> listen = status.get("listen") instanceof Map<?, ?> addresses ? addresses : Map.of();
         long uptime = status.get("uptime_ms") instanceof Number millis ? millis.longValue() : 0;
         String http = text(listen, "http");
-        lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up " + formatDuration(Duration.ofMillis(uptime)));
-        lines.add((listen.get("kafka") == null ? "" : "Kafka protocol on " + listen.get("kafka") + ", ") + "REST on " + (http.contains("://") ? http : "http://" + http));
+        lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up "
+                + formatDuration(Duration.ofMillis(uptime)));
+        lines.add((listen.get("kafka") == null ? "" : "Kafka protocol on " + listen.get("kafka") + ", ") + "REST on "
+                + (http.contains("://") ? http : "http://" + http));
         if (data != null) {
             lines.add("data in " + data);
         }
@@ -87,20 +98,34 @@ public final class StatusSummary {
     private void addNodes() {
         List<Map<?, ?>> nodes = objects(status.get("nodes"));
         if (!nodes.isEmpty()) {
-            lines.add("nodes: " + nodes.stream().filter(node -> Boolean.TRUE.equals(node.get("live"))).count() + " of " + nodes.size() + " live");
+            lines.add("nodes: "
+                    + nodes.stream()
+                            .filter(node -> Boolean.TRUE.equals(node.get("live")))
+                            .count() + " of " + nodes.size() + " live");
         }
         for (Map<?, ?> node : nodes) {
-            String start = "  " + node.get("id") + "  " + node.get("kafka") + "  " + (Boolean.TRUE.equals(node.get("live")) ? "live" : "OFFLINE") + "  leader of " + node.get("leads");
-            lines.add(node.get("duties") instanceof List<?> roles && !roles.isEmpty() ? fitLine(start + "  runs ", roles.stream().map(String::valueOf).toList()) : start);
+            String start = "  " + node.get("id") + "  " + node.get("kafka") + "  "
+                    + (Boolean.TRUE.equals(node.get("live")) ? "live" : "OFFLINE") + "  leader of " + node.get("leads");
+            lines.add(
+                    node.get("duties") instanceof List<?> roles && !roles.isEmpty()
+                            ? fitLine(
+                                    start + "  runs ",
+                                    roles.stream().map(String::valueOf).toList())
+                            : start);
         }
         if (status.get("partitions") instanceof Map<?, ?> partitions) {
-            lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas") + " under-replicated, " + partitions.get("without_leader") + " offline");
+            lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas")
+                    + " under-replicated, " + partitions.get("without_leader") + " offline");
         }
     }
 
     private void addWorkloads() {
         for (String kind : List.of("connector", "job", "plugin")) {
-            List<String> names = checks.stream().filter(check -> text(check, "kind").equals(kind)).map(check -> text(check, "name")).sorted().toList();
+            List<String> names = checks.stream()
+                    .filter(check -> text(check, "kind").equals(kind))
+                    .map(check -> text(check, "name"))
+                    .sorted()
+                    .toList();
             if (!names.isEmpty()) {
                 lines.add(fitLine(kind + "s (" + names.size() + "): ", names));
             }
@@ -110,8 +135,11 @@ public final class StatusSummary {
     /** Adds components that are starting and notes on healthy ones, untruncated, as many as fit on the screen. */
     private void addNotes() {
         List<Map<?, ?>> notes = checks.stream()
-                .filter(check -> !PROBLEMS.contains(text(check, "state")) && (!text(check, "state").equals("OK") || !text(check, "detail").isEmpty()))
-                .sorted(Comparator.comparing(check -> text(check, "state").equals("OK"))).toList();
+                .filter(check -> !PROBLEMS.contains(text(check, "state"))
+                        && (!text(check, "state").equals("OK")
+                                || !text(check, "detail").isEmpty()))
+                .sorted(Comparator.comparing(check -> text(check, "state").equals("OK")))
+                .toList();
         int shown = 0;
         if (!notes.isEmpty()) {
             lines.add("notes:");
@@ -120,17 +148,22 @@ public final class StatusSummary {
         while (shown < notes.size() && (shown == 0 || height(lines) + height(formatCheck(notes.get(shown))) < LINES)) {
             lines.addAll(formatCheck(notes.get(shown++)));
         }
-        lines.add((shown < notes.size() ? "  and " + (notes.size() - shown) + " more. " : "") + "For details: millrace status --all");
+        lines.add((shown < notes.size() ? "  and " + (notes.size() - shown) + " more. " : "")
+                + "For details: millrace status --all");
     }
 
     private static int height(List<String> lines) {
-        return lines.stream().mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), COLUMNS))).sum();
+        return lines.stream()
+                .mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), COLUMNS)))
+                .sum();
     }
 
     /** Returns a line with as many of the names as fit. */
     private static String fitLine(String start, List<String> names) {
         for (int count = Math.min(names.size(), COLUMNS); count > 0; count--) {
-            String line = start + names.stream().limit(count).collect(Collectors.joining(", ")) + (count < names.size() ? " and " + (names.size() - count) + " more" : "");
+            String line = start
+                    + names.stream().limit(count).collect(Collectors.joining(", "))
+                    + (count < names.size() ? " and " + (names.size() - count) + " more" : "");
             if (line.length() <= COLUMNS) {
                 return line;
             }
@@ -139,9 +172,11 @@ public final class StatusSummary {
     }
 
     private static String formatDuration(Duration time) {
-        return time.toDays() > 0 ? time.toDays() + " d " + time.toHoursPart() + " h"
-                : time.toHours() > 0 ? time.toHours() + " h " + time.toMinutesPart() + " min"
-                : time.toMinutes() > 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";
+        return time.toDays() > 0
+                ? time.toDays() + " d " + time.toHoursPart() + " h"
+                : time.toHours() > 0
+                        ? time.toHours() + " h " + time.toMinutesPart() + " min"
+                        : time.toMinutes() > 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";
     }
 
     private static String text(Map<?, ?> fields, String name) {
@@ -149,6 +184,11 @@ public final class StatusSummary {
     }
 
     private static List<Map<?, ?>> objects(Object list) {
-        return list instanceof List<?> items ? items.stream().filter(Map.class::isInstance).<Map<?, ?>>map(item -> (Map<?, ?>) item).toList() : List.of();
+        return list instanceof List<?> items
+                ? items.stream()
+                        .filter(Map.class::isInstance)
+                        .<Map<?, ?>>map(item -> (Map<?, ?>) item)
+                        .toList()
+                : List.of();
     }
 }

@@ -24,7 +24,8 @@ class LineReaderTest {
 
     @Test
     void bytesAreNotDecoded() throws IOException {
-        LineReader lines = new LineReader(new ByteArrayInputStream(new byte[] {(byte) 0xff, 0, (byte) 0xe4, '\n', 1}), 100);
+        LineReader lines =
+                new LineReader(new ByteArrayInputStream(new byte[] {(byte) 0xff, 0, (byte) 0xe4, '\n', 1}), 100);
         assertThat(lines.next()).containsExactly(0xff, 0, 0xe4);
         assertThat(lines.next()).containsExactly(1);
         assertThat(lines.next()).isNull();
@@ -32,7 +33,9 @@ class LineReaderTest {
 
     @Test
     void rejectsALineOverTheLimitWithItsNumber() {
-        assertThatThrownBy(() -> read("short\n" + "x".repeat(11), 10)).isInstanceOf(IOException.class).hasMessageContaining("line 2");
+        assertThatThrownBy(() -> read("short\n" + "x".repeat(11), 10))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("line 2");
     }
 
     /** Lines end inside, at the edge of, and between the chunks that a pipe delivers. */

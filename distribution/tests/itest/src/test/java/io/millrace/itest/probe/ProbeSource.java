@@ -82,8 +82,15 @@ public final class ProbeSource extends SourceConnector {
                 logCall("interrupted");
                 throw interrupted;
             }
-            SourceRecord record = new SourceRecord(Map.of("probe", 0), Map.of("at", 0), config.get("topic"), 0,
-                    Schema.STRING_SCHEMA, "key", Schema.STRING_SCHEMA, "value");
+            SourceRecord record = new SourceRecord(
+                    Map.of("probe", 0),
+                    Map.of("at", 0),
+                    config.get("topic"),
+                    0,
+                    Schema.STRING_SCHEMA,
+                    "key",
+                    Schema.STRING_SCHEMA,
+                    "value");
             record.headers().addString("name", "header");
             return List.of(record);
         }

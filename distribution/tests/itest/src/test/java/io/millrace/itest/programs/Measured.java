@@ -33,16 +33,40 @@ public final class Measured implements Function<Properties, Topology> {
 
     /** The programs by name. */
     public static final Map<String, Function<StreamsBuilder, KStream<String, String>>> PROGRAMS = Map.of(
-            "map", builder -> events(builder, EVENTS).mapValues(value -> value.substring(1)).filter((_, value) -> !value.isEmpty()),
-            "count", builder -> strings(events(builder, EVENTS).groupByKey(Grouped.with(STRING, STRING)).count(Materialized.as("counts"))),
-            "tumbling", builder -> windows(events(builder, EVENTS).groupByKey(Grouped.with(STRING, STRING)).windowedBy(TimeWindows.ofSizeWithNoGrace(WINDOW))
-                    .count(Materialized.as("windows"))),
-            "sessions", builder -> windows(events(builder, EVENTS).groupByKey(Grouped.with(STRING, STRING))
-                    .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(WINDOW)).count(Materialized.as("sessions"))),
-            "join", builder -> events(builder, EVENTS).join(events(builder, OTHERS), (left, right) -> left.substring(0, 10) + right,
-                    JoinWindows.ofTimeDifferenceWithNoGrace(WINDOW.dividedBy(2)), StreamJoined.with(STRING, STRING, STRING).withName("both").withStoreName("both")),
-            "tables", builder -> table(builder, EVENTS).join(table(builder, OTHERS), (left, right) -> left.substring(0, 10) + right,
-                    Materialized.with(STRING, STRING)).toStream());
+            "map",
+                    builder -> events(builder, EVENTS)
+                            .mapValues(value -> value.substring(1))
+                            .filter((_, value) -> !value.isEmpty()),
+            "count",
+                    builder -> strings(events(builder, EVENTS)
+                            .groupByKey(Grouped.with(STRING, STRING))
+                            .count(Materialized.as("counts"))),
+            "tumbling",
+                    builder -> windows(events(builder, EVENTS)
+                            .groupByKey(Grouped.with(STRING, STRING))
+                            .windowedBy(TimeWindows.ofSizeWithNoGrace(WINDOW))
+                            .count(Materialized.as("windows"))),
+            "sessions",
+                    builder -> windows(events(builder, EVENTS)
+                            .groupByKey(Grouped.with(STRING, STRING))
+                            .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(WINDOW))
+                            .count(Materialized.as("sessions"))),
+            "join",
+                    builder -> events(builder, EVENTS)
+                            .join(
+                                    events(builder, OTHERS),
+                                    (left, right) -> left.substring(0, 10) + right,
+                                    JoinWindows.ofTimeDifferenceWithNoGrace(WINDOW.dividedBy(2)),
+                                    StreamJoined.with(STRING, STRING, STRING)
+                                            .withName("both")
+                                            .withStoreName("both")),
+            "tables",
+                    builder -> table(builder, EVENTS)
+                            .join(
+                                    table(builder, OTHERS),
+                                    (left, right) -> left.substring(0, 10) + right,
+                                    Materialized.with(STRING, STRING))
+                            .toStream());
 
     private static KStream<String, String> events(StreamsBuilder builder, String topic) {
         return builder.stream(topic, Consumed.with(STRING, STRING));
@@ -57,7 +81,9 @@ public final class Measured implements Function<Properties, Topology> {
     }
 
     private static KStream<String, String> windows(KTable<Windowed<String>, Long> counts) {
-        return counts.toStream((window, _) -> window.key() + "@" + window.window().start()).mapValues(count -> count == null ? null : Long.toString(count));
+        return counts.toStream(
+                        (window, _) -> window.key() + "@" + window.window().start())
+                .mapValues(count -> count == null ? null : Long.toString(count));
     }
 
     @Override

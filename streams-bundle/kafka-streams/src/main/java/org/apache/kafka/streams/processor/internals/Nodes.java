@@ -56,11 +56,13 @@ public final class Nodes {
         return Pattern.compile(topology.sourceTopicPatternString());
     }
 
-    public static PunctuationSchedule schedule(ProcessorNode<?, ?, ?, ?> node, long start, long interval, Punctuator punctuator) {
+    public static PunctuationSchedule schedule(
+            ProcessorNode<?, ?, ?, ?> node, long start, long interval, Punctuator punctuator) {
         return new PunctuationSchedule(node, start, interval, punctuator);
     }
 
-    public static boolean punctuate(PunctuationQueue queue, long time, PunctuationType type, ProcessorNodePunctuator punctuator) {
+    public static boolean punctuate(
+            PunctuationQueue queue, long time, PunctuationType type, ProcessorNodePunctuator punctuator) {
         return queue.maybePunctuate(time, type, punctuator);
     }
 }
