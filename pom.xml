@@ -36,6 +36,7 @@
     <unit.tags>${test.tags}</unit.tags>
     <integration.tags>${test.tags}</integration.tags>
     <test.options/>
+    <format>check</format>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
@@ -81,6 +82,8 @@
     <!-- The version that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <errorprone.version>2.53.0</errorprone.version>
+    <spotless.version>3.10.3</spotless.version>
+    <palantir-java-format.version>2.101.0</palantir-java-format.version>
     <testcontainers.version>1.21.4</testcontainers.version>
   </properties>
 
@@ -278,6 +281,15 @@
                     <loadfile property="lint.older" srcFile="${maven.multiModuleProjectDirectory}/.mvn/lint/older-files.txt">
                       <filterchain><prefixlines prefix="|"/><striplinebreaks/><tokenfilter><replaceregex pattern="^\|" replace=""/></tokenfilter></filterchain>
                     </loadfile>
+                    <loadresource property="format.excluded">
+                      <concat>
+                        <fileset dir="${maven.multiModuleProjectDirectory}/.mvn/lint" includes="older-files.txt,unformatted-files.txt"/>
+                      </concat>
+                      <filterchain>
+                        <tokenfilter><replaceregex pattern="^.*?/src/" replace="src/"/></tokenfilter>
+                        <suffixlines suffix=","/><striplinebreaks/>
+                      </filterchain>
+                    </loadresource>
                     <loadfile property="lint.checks" srcFile="${maven.multiModuleProjectDirectory}/.mvn/lint/checks.txt">
                       <filterchain><prefixlines prefix="-Xep:"/><suffixlines suffix=":ERROR "/><striplinebreaks/></filterchain>
                     </loadfile>
@@ -296,6 +308,20 @@
                 <goals><goal>run</goal></goals>
                 <configuration><target><touch file="${project.build.directory}/linted"/></target></configuration>
               </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- To format: ./mvnw compile -Dformat=apply -->
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>${spotless.version}</version>
+            <configuration>
+              <java>
+                <includes><include>src/*/java/**/*.java</include></includes>
+                <excludes><exclude>${format.excluded}</exclude></excludes>
+                <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
+              </java>
+            </configuration>
+            <executions>
+              <execution><id>format</id><phase>process-sources</phase><goals><goal>${format}</goal></goals></execution>
             </executions>
           </plugin>
         </plugins>
