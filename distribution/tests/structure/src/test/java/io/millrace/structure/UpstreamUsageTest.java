@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -59,12 +60,16 @@ class UpstreamUsageTest {
         if (Boolean.getBoolean(UPDATE)) {
             Files.write(LIST, actual);
         }
-        assertThat(actual)
+        List<String> listed = Files.readAllLines(LIST);
+        List<String> differences = new ArrayList<>();
+        actual.stream().filter(line -> !listed.contains(line)).forEach(line -> differences.add("new: " + line));
+        listed.stream().filter(line -> !actual.contains(line)).forEach(line -> differences.add("unused: " + line));
+        assertThat(differences)
                 .as(
                         "dependence on the internals of Kafka and Debezium; prefer their public API, test each new "
-                                + "reflective lookup in its module, then rewrite %s by running this test with -D%s",
+                                + "reflective lookup in its module, then rewrite %s by running this test with -D%s=true",
                         LIST.getFileName(), UPDATE)
-                .hasSameElementsAs(Files.readAllLines(LIST));
+                .isEmpty();
     }
 
     @Test
