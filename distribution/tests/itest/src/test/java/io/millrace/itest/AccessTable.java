@@ -36,7 +36,7 @@ final class AccessTable {
     /** Version 3 of the REST proxy returns the status of each record in the body. */
     private static final Pattern DENIED_IN_BODY = Pattern.compile("\"error_code\":403");
 
-    private static final Pattern NO_ROUTE = Pattern.compile("nothing is served at|HTTP 404 Not Found");
+    private static final Pattern NO_ROUTE = Pattern.compile("no resource at|HTTP 404 Not Found");
     private static final String RECORD = "\"confidential-record\"";
 
     /** An authorizer setting, and what a user without ACLs may do under it. */

@@ -126,7 +126,7 @@ final class Canaries {
                     "connector " + connector + " to fail",
                     () -> node.send(ADMIN, "GET", "/connectors/" + connector + "/health", "")
                             .body()
-                            .matches("(?s).*(failed|no driver).*"));
+                            .matches("(?s).*(failed|no JDBC driver).*"));
             for (AccessRow row : AccessRow.all()) {
                 if (row.template().contains("{connector}")) {
                     output.add(node.send(ADMIN, row.method(), table.target(row, connector), row.body())

@@ -168,12 +168,12 @@ class CaptureReferenceIT {
         Result shown = command(millrace, "show", "same");
         assertThat(shown.output())
                 .contains(
-                        "same          127.0.0.1:",
+                        "same           127.0.0.1:",
                         "reads changes",
-                        "\ntables        public.plain\n              public.two_keys\n              public.whole\n",
-                        "\nslot          " + slot + ", read by process",
-                        "\nlag           ",
-                        "\npublication   " + slot + "\n")
+                        "\ntables         public.plain\n               public.two_keys\n               public.whole\n",
+                        "\nslot           " + slot + ", read by process",
+                        "\nlag            ",
+                        "\npublication    " + slot + "\n")
                 .doesNotContain("{");
         JsonNode json =
                 JSON.readTree(command(millrace, "show", "same", "--json").output());
@@ -198,7 +198,7 @@ class CaptureReferenceIT {
                 () -> showOutput(millrace).contains("Incremental Snapshot completed"));
         Result rejected = command(millrace, "snapshot", "same", "public.nothing");
         assertThat(rejected.exitCode()).isNotZero();
-        assertThat(rejected.output()).contains("there is no table public.nothing");
+        assertThat(rejected.output()).contains("table public.nothing does not exist");
     }
 
     private static String showOutput(Millrace millrace) {

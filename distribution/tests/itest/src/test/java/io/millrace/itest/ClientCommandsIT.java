@@ -76,7 +76,7 @@ class ClientCommandsIT {
             assertThat(shell(0, "millrace consume source -p 2 --key 1 --key-as int --format %v"))
                     .isEqualTo("v1\n");
             assertThat(shell(1, "millrace consume source -p 2 --group g > /dev/full"))
-                    .contains("cannot write to the standard output");
+                    .contains("cannot write to standard output");
             assertThat(shell(0, "millrace consume source -p 2 --group g --max-messages 2 --format %v"))
                     .as("offsets of unwritten records were not committed")
                     .isEqualTo("v0\nv1\n");
@@ -85,7 +85,7 @@ class ClientCommandsIT {
             assertThat(shell(0, "millrace group reset g --to " + (now - 3_600_000)))
                     .containsPattern("source +2 +3 +0");
             assertThat(shell(1, "millrace group reset g --to " + now / 1000)).contains("beyond the end");
-            assertThat(shell(1, "millrace topic list > /dev/full")).contains("cannot write to the standard output");
+            assertThat(shell(1, "millrace topic list > /dev/full")).contains("cannot write to standard output");
         }
     }
 
@@ -98,10 +98,10 @@ class ClientCommandsIT {
             for (String command :
                     List.of("topic delete orders", "produce orders x", "consume orders", "group list", "acl list")) {
                 assertThat(shell(1, "millrace " + command + " --url " + server.url()))
-                        .contains("leads to cluster", "nothing was done");
+                        .contains("connects to cluster", "nothing was done");
             }
             assertThat(shell(1, "millrace topic delete orders --bootstrap " + server.bootstrap()))
-                    .contains("leads to cluster");
+                    .contains("connects to cluster");
             assertThat(shell(0, "millrace consume orders --url " + laptop.url()))
                     .isEqualTo("laptop\n");
         }
@@ -158,7 +158,7 @@ class ClientCommandsIT {
             assertThat(shell(1, "millrace consume orders" + credentials)).contains("Not authorized");
             assertThat(shell(1, "millrace produce orders x --bootstrap localhost:" + kafka))
                     .contains("--user")
-                    .doesNotContain("there is no topic");
+                    .doesNotContain("does not exist");
         } finally {
             shell(0, "millrace stop");
         }

@@ -73,7 +73,7 @@ class ClusterIT {
                                 && status.path("state").asText().equals("DEGRADED")
                                 && status.path("health")
                                         .toString()
-                                        .contains("node 3 (127.0.0.1:" + kafka + ") is gone since "));
+                                        .contains("node 3 (127.0.0.1:" + kafka + ") is offline since "));
                 second.await(
                         "under-replicated partitions to be reported",
                         TIMEOUT,
@@ -89,7 +89,12 @@ class ClusterIT {
                         TIMEOUT, "status", "--data", directory.resolve("b").toString());
                 assertThat(reported.exitCode()).as(reported.output()).isEqualTo(3);
                 assertThat(reported.output())
-                        .contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
+                        .contains(
+                                "nodes:",
+                                first.bootstrap(),
+                                second.bootstrap(),
+                                "restart it with its data directory",
+                                "lagging:")
                         .containsPattern(TOPIC + " +0 +\\S+ +\\[[0-9, ]*3");
                 assertSucceeds(
                         "plugin",

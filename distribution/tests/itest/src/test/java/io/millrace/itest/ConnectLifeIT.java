@@ -70,7 +70,7 @@ class ConnectLifeIT {
         diaries.awaitStates(millrace, SOURCE, "RUNNING", "RUNNING", "FAILED");
         assertThatThrownBy(() -> millrace.get("/connectors/life/health")).isInstanceOf(IOException.class).hasMessageContaining("answered 503")
                 .hasMessageContaining("{\"id\":0,\"state\":\"RUNNING\",\"ready\":true,\"reason\":null}")
-                .hasMessageContaining("\"reason\":\"failed and given up after 0 restart(s); mend the cause and restart it: "
+                .hasMessageContaining("\"reason\":\"failed permanently after 0 restart(s); fix the cause and restart it: "
                         + "java.lang.IllegalStateException: task 1 fails as it is told to\"");
         assertThat(finding(millrace, "life-1").path("state").asText()).isEqualTo("FAILED");
         assertThat(finding(millrace, "life-1").path("detail").asText()).contains("task 1 fails as it is told to");
@@ -220,7 +220,7 @@ class ConnectLifeIT {
             assertThat(diaries.starts("once", "connector")).isEqualTo(1);
 
             assertThatThrownBy(() -> diaries.source(millrace, "thief", "\"note\": \"${file:/etc/hostname:x}\",")).hasMessageContaining("answered 400")
-                    .hasMessageContaining("/etc/hostname may not be read; allowed.paths are");
+                    .hasMessageContaining("/etc/hostname may not be read; it is outside allowed.paths");
         }
     }
 

@@ -296,7 +296,7 @@ class ConnectRuntimeIT {
         try (Millrace millrace = Millrace.fork(data, "start", "--etc", etc.toString())) {
             millrace.await("the platform to say that it is ready", LIMIT, () -> millrace.output().contains("Millrace ready"));
             assertThat(millrace.get("/connectors").toString()).isEqualTo("[\"one\",\"two\"]");
-            assertThat(millrace.output().substring(0, millrace.output().indexOf("Millrace ready"))).contains("bad.json: it is not used; line 2, column ");
+            assertThat(millrace.output().substring(0, millrace.output().indexOf("Millrace ready"))).contains("bad.json: file ignored: line 2, column ");
             install(millrace, "connect-file.jar");
             millrace.await("both connectors", LIMIT, () -> get(millrace, "/connectors/one/status").contains("RUNNING")
                     && get(millrace, "/connectors/two/status").contains("RUNNING"));

@@ -142,7 +142,7 @@ class ContainmentIT {
         JsonNode status = millrace.get("/status");
         assertThat(status.path("unreclaimed_loaders").toString()).contains("\"plugin\":\"unruly\",\"version\":\"6.6.6\"").contains("unruly-left-0")
                 .contains("unruly-left-pool").contains("shutdown hook unruly-left-hook")
-                .contains("thread connect-task-poll-spin-0, which does not end and keeps the plugin in memory");
+                .contains("thread connect-task-poll-spin-0, which does not stop and keeps the plugin in memory");
         assertThat(millrace.get("/connectors/poll-exit/status").toString()).contains("UNASSIGNED").contains("install it");
         assertThat(millrace.get("/connector-plugins").toString()).doesNotContain("unruly");
     }
@@ -196,7 +196,7 @@ class ContainmentIT {
             installUnruly(data);
             int from = steady.counted();
             unruly(millrace, "task.start:virtual spin");
-            millrace.await("more carriers", LIMIT, () -> millrace.output().contains("code that spins or blocks holds all"));
+            millrace.await("more carriers", LIMIT, () -> millrace.output().contains("spinning or blocking code pins all"));
             assertThat(steady.longestPause(millrace, from, 200)).isLessThan(6_000);
             assertThat(millrace.get("/connectors/steady/status").toString()).contains("RUNNING");
         }
@@ -212,7 +212,7 @@ class ContainmentIT {
             Path whole = PluginFile.sample("2.0.0").writeTo(folder.resolve("whole.jar"));
             byte[] half = Files.readAllBytes(whole);
             Path corrupt = Files.write(folder.resolve("corrupt.jar"), java.util.Arrays.copyOf(half, half.length / 2));
-            assertInstallFails(data, corrupt, "corrupt.jar", "corrupt, get it again");
+            assertInstallFails(data, corrupt, "corrupt.jar", "corrupt, download it again");
             Path text = Files.writeString(folder.resolve("text.jar"), "this is no jar");
             assertInstallFails(data, text, "text.jar", "neither a jar or zip nor a tar.gz");
             Path unresolvable = zip("unresolvable.jar", "META-INF/MANIFEST.MF", """

@@ -132,7 +132,7 @@ class ForeignPluginsIT {
                 put(again, "out", config);
                 again.await("the refusal", LIMIT, () -> {
                     try {
-                        return again.get("/connectors/out/status").toString().contains("cannot be in one transaction with the offsets kept here");
+                        return again.get("/connectors/out/status").toString().contains("cannot share a transaction with the offsets stored on this cluster");
                     } catch (Exception notYet) {
                         return false;
                     }

@@ -118,7 +118,7 @@ class KafkaStreamsJobsIT {
 
             try (Admin admin = Admin.create(ClientSettings.of(first.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic("page-views", 2, (short) 1), new NewTopic("user-regions", 1, (short) 1))).all().get();
-                awaitJob(first, "regions", "WAITING waits for topics that it joins to have the same number of partitions; they have {page-views=2, user-regions=1}");
+                awaitJob(first, "regions", "WAITING waits for its joined topics to have the same number of partitions; they have {page-views=2, user-regions=1}");
                 admin.createPartitions(Map.of("user-regions", NewPartitions.increaseTo(2))).all().get();
                 admin.createTopics(StreamsWorkload.topics()).all().get();
             }

@@ -180,7 +180,8 @@ class OnYourKafkaIT {
                             directory.resolve("data"),
                             "--connect-distributed",
                             worker.properties().toString())) {
-                        assertThat(millrace.output()).contains("no meaning here: plugin.discovery");
+                        assertThat(millrace.output())
+                                .contains("do not apply to Millrace and are ignored: plugin.discovery");
                         awaitGrowth(delivered, captured);
                     }
                     try (ConnectWorker again = worker.again()) {
@@ -287,7 +288,7 @@ class OnYourKafkaIT {
                         "the unexpected content to be reported",
                         TIMEOUT,
                         () -> connectorsOrError(millrace)
-                                .contains("holds something else, such as key ada at offset 0"));
+                                .contains("contains unrelated records, such as key ada at offset 0"));
             }
             assertThat(admin.listOffsets(Map.of(customers, OffsetSpec.latest()))
                             .partitionResult(customers)

@@ -47,7 +47,7 @@ class PluginVersionsIT {
             Result refused = Millrace.command(LIMIT, "plugin", "update", "sample", PluginFile.sample("3.0.0").writeTo(folder.resolve("sample-3.0.0.jar"))
                     .toString(), "--data", data.toString());
             assertThat(refused.exitCode()).isNotZero();
-            assertThat(refused.output()).contains("connector mixed").contains("required by '1.0.0'");
+            assertThat(refused.output()).contains("connector mixed").contains("matches '1.0.0'");
             assertThat(millrace.get("/connectors/current/status").toString()).contains("RUNNING");
         }
     }
@@ -55,7 +55,7 @@ class PluginVersionsIT {
     private static void refusals(Millrace millrace) throws Exception {
         assertThatThrownBy(() -> create(millrace, "none", "\"connector.plugin.version\": \"[4.0,)\","))
                 .hasMessageContaining("400").hasMessageContaining("[4.0,)").hasMessageContaining("1.0.0, 2.0.0");
-        assertThatThrownBy(() -> create(millrace, "none", "\"connector.plugin.version\": \"[4.0\",")).hasMessageContaining("no version requirement");
+        assertThatThrownBy(() -> create(millrace, "none", "\"connector.plugin.version\": \"[4.0\",")).hasMessageContaining("not a valid version requirement");
         JsonNode validated = millrace.send("PUT", "/connector-plugins/CountingSource/config/validate", """
                 {"name": "x", "connector.class": "CountingSource", "topic": "x", "transforms": "t", "connector.plugin.version": "1.0.0",
                  "transforms.t.type": "io.millrace.itest.sample.ReleaseMark", "transforms.t.plugin.version": "(2.0.0,)"}""");

@@ -57,7 +57,7 @@ class PowerLossIT {
                     broker.kill();
                     disk.restorePower();
                     broker = Millrace.startOn(port, data, folder);
-                    fromJournal += broker.output().lines().filter(line -> line.contains("in the journal only")).count();
+                    fromJournal += broker.output().lines().filter(line -> line.contains("restored offsets")).count();
                     workload.assertTopicsAndOffsetsAreThere(confirmed);
                 }
                 workload.awaitProgress();

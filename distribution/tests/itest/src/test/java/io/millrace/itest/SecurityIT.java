@@ -131,7 +131,7 @@ class SecurityIT {
             assertThat(Files.readString(data.resolve("logs/audit.log")))
                     .contains(
                             "refused User:reader from 127.0.0.1: write topic lines (Produce)",
-                            "the password of reader is wrong");
+                            "the password of user reader is wrong");
             assertFailover(started, input, password);
         } finally {
             // It may have been killed.

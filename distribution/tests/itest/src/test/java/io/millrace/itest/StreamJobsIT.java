@@ -98,7 +98,7 @@ class StreamJobsIT {
             createTopic(admin);
             visitors.send(new ProducerRecord<>("visits", 0, NEW_YEAR, "cid", "home")).get();
             millrace.await("a visit in a topic made anew", LIMIT, () -> counted.last().equals("2025-01-01T00:00:00Z 5"));
-            awaitJob(millrace, "RUNNING", "[visits] were deleted and made anew");
+            awaitJob(millrace, "RUNNING", "[visits] were deleted and recreated");
 
             admin.createPartitions(Map.of("visits", NewPartitions.increaseTo(2))).all().get();
             visitors.send(new ProducerRecord<>("visits", 1, NEW_YEAR, "dan", "home")).get();
@@ -106,7 +106,7 @@ class StreamJobsIT {
 
             millrace.send("DELETE", "/jobs/visits", null);
             startJob(millrace, 60);
-            awaitJob(millrace, "FAILED", "its state does not fit: it had [window store counts of 600000 ms");
+            awaitJob(millrace, "FAILED", "its state is incompatible: it had [window store counts of 600000 ms");
             assertThat(Collections.frequency(counted.lines().stream().map(line -> line.value().substring(0, 20)).toList(), "2025-01-01T00:00:00Z"))
                     .as("all in one window").isEqualTo(counted.size());
         }

@@ -34,7 +34,7 @@ case "$start $*" in
     "start "*)
         # A foreground node would run until Ctrl-C. Its settings are valid if only the added unknown setting is rejected.
         "$millrace" "$@" --set reader.ends=1 2>&1 | tee "$READER/refused"
-        grep -q 'unknown configuration key reader.ends' "$READER/refused" && [ "$(grep -c . "$READER/refused")" = 1 ]
+        grep -q 'unknown setting reader.ends' "$READER/refused" && [ "$(grep -c . "$READER/refused")" = 1 ]
         exit ;;
     "secure "*) mkdir -p etc && exec "$millrace" "$@" --etc etc ;;
     *" --follow --count "*) exec "$millrace" "$@" ;;

@@ -24,8 +24,7 @@ class ReleasedRoutesIT {
     /** Stands for each star: valid as a name, as a number and as a SHA-256. */
     private static final String PLACEHOLDER = "0".repeat(64);
     /** Distinguishes a 404 for an unknown route from one for an unknown connector, topic, job and so on. */
-    private static final Pattern NO_ROUTE =
-            Pattern.compile("nothing is served at|HTTP 404 Not Found|(is|are) known here|nothing is known under");
+    private static final Pattern NO_ROUTE = Pattern.compile("no resource at|HTTP 404 Not Found|unknown route");
 
     @Test
     void servedRoutesAreTheReleasedOnes(@TempDir Path directory) throws Exception {
