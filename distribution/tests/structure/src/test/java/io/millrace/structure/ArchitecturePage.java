@@ -23,7 +23,7 @@ final class ArchitecturePage {
     /** @return bundle to those it may use, by the names of the page's first table */
     static Map<String, List<String>> bundles() {
         Map<String, List<String>> bundles = new LinkedHashMap<>();
-        for (List<String> cells : table("| folder | bundle |")) {
+        for (List<String> cells : table("| directory | bundle |")) {
             List<String> named = code(cells.get(1));
             if (!named.isEmpty() && named.getFirst().startsWith("io.millrace.")) {
                 bundles.put(named.getFirst(), List.of(cells.get(3).split(", ")));
