@@ -141,7 +141,7 @@ class DebianPackageIT {
                     .hasSize(3)
                     .allMatch(line -> line.endsWith("No such file or directory"));
 
-            assertThat(machine.run("apt purge -y millrace")).contains("The records in /var/lib/millrace are kept");
+            assertThat(machine.run("apt purge -y millrace")).contains("The data in /var/lib/millrace was kept");
             assertThat(machine.run("ls /var/lib/millrace")).isNotEmpty();
             assertThat(machine.run("find /etc /usr /var/lib/systemd -name '*millrace*'"))
                     .isEmpty();

@@ -80,8 +80,7 @@ class SettingsIT {
                             .output())
                     .contains("plugin.max.entries");
 
-            assertThat(plugin("install", stuckBundle().toString()).output())
-                    .contains("has not returned within 2000 ms");
+            assertThat(plugin("install", stuckBundle().toString()).output()).contains("did not return within 2000 ms");
         }
     }
 
