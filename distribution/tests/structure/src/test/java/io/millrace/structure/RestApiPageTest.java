@@ -1,0 +1,99 @@
+package io.millrace.structure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.kernel.access.RoutePermissions;
+import io.millrace.kernel.access.RoutePermissions.Permission;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks docs/rest-api.md against the released routes. A route is documented by a table row whose first cell has its
+ * method and path as code, with a placeholder in braces for each variable segment.
+ */
+class RestApiPageTest {
+
+    private static final Path PAGE = Path.of("../../../docs/rest-api.md");
+    private static final Pattern ROUTE = Pattern.compile("`((?:GET|POST|PUT|PATCH|DELETE) /[^`?]*)`");
+    private static final Pattern LINKED_PAGE = Pattern.compile("]\\(([\\w-]+\\.md)[#)]");
+    private static final Map<Permission, String> PERMISSION_NAMES = Map.of(
+            Permission.NONE, "none",
+            Permission.AUTHENTICATED, "any user",
+            Permission.VIEW, "`Describe`",
+            Permission.VIEW_CONFIGS, "`DescribeConfigs`",
+            Permission.OPERATE, "`AlterConfigs`",
+            Permission.ADMINISTER, "`Alter`");
+
+    @Test
+    void everyReleasedRouteIsOnThePageOrOnALinkedOne() throws IOException {
+        Set<String> missing = ReleasedList.of("routes").lines();
+        assertThat(missing).contains("GET /status");
+        missing.removeAll(routesWithLinkedPages(PAGE));
+        assertThat(missing)
+                .as("routes without a row such as | `GET /jobs/{name}` | in rest-api.md or a page that it links to")
+                .isEmpty();
+    }
+
+    @Test
+    void thePageListsOnlyReleasedRoutes() throws IOException {
+        assertThat(rows(PAGE).keySet()).isSubsetOf(ReleasedList.of("routes").lines());
+    }
+
+    /** Routes that act as the caller's Kafka client are authorized by the broker, and have no entry of their own. */
+    @Test
+    void thePageNamesThePermissionsThatTheNodeChecks() throws IOException {
+        Map<String, String> rows = rows(PAGE);
+        assertThat(RoutePermissions.all())
+                .filteredOn(route -> route.query().isEmpty() && rows.containsKey(name(route)))
+                .hasSizeGreaterThan(60)
+                .allSatisfy(route -> assertThat(rows.get(name(route)))
+                        .as("last column of %s", name(route))
+                        .startsWith(PERMISSION_NAMES.get(route.permission())));
+    }
+
+    @Test
+    void onlyFirstCellsOfThePageAndOfDirectlyLinkedPagesCount(@TempDir Path directory) throws IOException {
+        Path page = Files.writeString(directory.resolve("page.md"), """
+            `GET /prose`, and [more](linked.md#routes)
+            | `GET /a/{name}`, `PUT /a/{name}/b/{id}` | unlike `GET /description` | none |
+            """);
+        Files.writeString(directory.resolve("linked.md"), "| `POST /c` | [far](far.md) |\n");
+        Files.writeString(directory.resolve("far.md"), "| `POST /far` | |\n");
+        assertThat(routesWithLinkedPages(page)).containsExactly("GET /a/*", "POST /c", "PUT /a/*/b/*");
+    }
+
+    private static String name(RoutePermissions.Route route) {
+        return route.method() + " " + route.path();
+    }
+
+    private static Set<String> routesWithLinkedPages(Path page) throws IOException {
+        Set<String> routes = new TreeSet<>(rows(page).keySet());
+        for (var link : LINKED_PAGE.matcher(Files.readString(page)).results().toList()) {
+            routes.addAll(rows(page.resolveSibling(link.group(1))).keySet());
+        }
+        return routes;
+    }
+
+    /** Returns the last cell of each route's row, by the route as released-routes.txt spells it. */
+    private static Map<String, String> rows(Path page) throws IOException {
+        Map<String, String> rows = new TreeMap<>();
+        for (String line : Files.readAllLines(page)) {
+            if (line.startsWith("| `")) {
+                String[] cells = line.split("\\|");
+                ROUTE.matcher(cells[1])
+                        .results()
+                        .map(route -> route.group(1).replaceAll("\\{[^}]+}", "*"))
+                        .forEach(route -> rows.put(route, cells[cells.length - 1].strip()));
+            }
+        }
+        return rows;
+    }
+}
