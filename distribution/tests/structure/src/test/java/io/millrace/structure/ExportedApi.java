@@ -13,7 +13,7 @@ import java.util.TreeSet;
 final class ExportedApi {
 
     /** Shipped, and made as others make theirs. */
-    private static final String SAMPLE = "io.millrace.orderstats";
+    private static final String SAMPLE = "io.millrace.orderstats.dsl";
 
     private final Set<String> packages;
 

@@ -1,4 +1,4 @@
-package io.millrace.orderstats;
+package io.millrace.orderstats.dsl;
 
 import io.millrace.streams.Consumed;
 import io.millrace.streams.Grouped;

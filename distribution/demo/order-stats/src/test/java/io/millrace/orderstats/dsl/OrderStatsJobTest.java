@@ -1,4 +1,4 @@
-package io.millrace.orderstats;
+package io.millrace.orderstats.dsl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

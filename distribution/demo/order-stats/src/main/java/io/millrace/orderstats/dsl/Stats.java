@@ -1,4 +1,4 @@
-package io.millrace.orderstats;
+package io.millrace.orderstats.dsl;
 
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.SerializationException;
