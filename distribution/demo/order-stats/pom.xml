@@ -9,6 +9,11 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-streams</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.api.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.api.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -301,7 +301,7 @@ public final class Demo implements Callable<Integer> {
     private Path writeConfiguration(ShopDatabase database) throws IOException {
         Path etc = data.resolve("etc");
         Path source = Path.of(System.getProperty("millrace.home"), "demo", "etc");
-        copy(source, etc);
+        copy(source, etc, new SetupDirectory(data).dslJobFile().orElse(null));
         Properties properties = database.properties();
         Path file = etc.resolve("postgres.properties");
         try (OutputStream written = Files.newOutputStream(file)) {
@@ -310,7 +310,8 @@ public final class Demo implements Callable<Integer> {
         return etc;
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    /** @param retained a file that is not replaced, or null */
+    private static void copy(Path from, Path to, Path retained) throws IOException {
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
@@ -320,7 +321,10 @@ public final class Demo implements Callable<Integer> {
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.REPLACE_EXISTING);
+                Path target = to.resolve(from.relativize(file));
+                if (!target.equals(retained)) {
+                    Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
+                }
                 return FileVisitResult.CONTINUE;
             }
         });

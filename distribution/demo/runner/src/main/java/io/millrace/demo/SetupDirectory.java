@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,7 @@ record SetupDirectory(Path path) {
     private static final String OWNER_FILE = "setup";
     private static final String TABLES_FILE = "tables";
     private static final String ON_KAFKA = "kafka-";
+    private static final Pattern DSL_JOB = Pattern.compile("\"job\"\\s*:\\s*\"order-stats\"");
 
     /**
      * Creates the directory if it does not exist.
@@ -63,14 +65,27 @@ record SetupDirectory(Path path) {
         return read(path.resolve(TABLES_FILE)).filter(tablesId::equals).isPresent();
     }
 
+    /**
+     * Returns the job file if it defines the DSL job of an earlier release. That file must not be replaced, because the
+     * Kafka Streams job cannot read the DSL job's state.
+     */
+    Optional<Path> dslJobFile() throws IOException {
+        Path file = path.resolve("etc").resolve("jobs").resolve("order-stats.json");
+        return read(file).filter(DSL_JOB.asPredicate()).map(_ -> file);
+    }
+
     /** Deletes the data captured from tables that no longer exist. Only for a setup on the user's server. */
     void resetFor(String tablesId) throws IOException {
+        // On the user's Kafka cluster the job's state outlives this directory.
+        Optional<Path> retained = path.getFileName().toString().startsWith(ON_KAFKA) ? dslJobFile() : Optional.empty();
         try (Stream<Path> files = Files.walk(path)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
+                if (retained.filter(job -> job.startsWith(file)).isEmpty()) {
+                    Files.delete(file);
+                }
             }
         }
-        Files.writeString(Files.createDirectory(path).resolve(TABLES_FILE), tablesId + "\n");
+        Files.writeString(Files.createDirectories(path).resolve(TABLES_FILE), tablesId + "\n");
     }
 
     private static Optional<String> read(Path file) throws IOException {

@@ -74,4 +74,32 @@ class SetupDirectoryTest {
         assertThat(broker).doesNotExist();
         assertThat(usersFile).hasContent("mine");
     }
+
+    private static Path writeJob(SetupDirectory directory, String job) throws IOException {
+        Path jobs = Files.createDirectories(directory.path().resolve("etc/jobs"));
+        String json = "{\"name\": \"order-stats\", \"job\": \"" + job + "\"}";
+        return Files.writeString(jobs.resolve("order-stats.json"), json);
+    }
+
+    @Test
+    void onlyTheJobFileOfAnEarlierReleaseIsRetained() throws IOException {
+        SetupDirectory directory = SetupDirectory.open(data, 1, null, null);
+        assertThat(directory.dslJobFile()).isEmpty();
+        writeJob(directory, "OrderStats");
+        assertThat(directory.dslJobFile()).isEmpty();
+        Path file = writeJob(directory, "order-stats");
+        assertThat(directory.dslJobFile()).contains(file);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localhost:9092, true", ", false"})
+    void aResetKeepsTheDslJobOnlyIfItsStateIsOnTheUsersKafka(String kafka, boolean retained) throws IOException {
+        SetupDirectory directory = SetupDirectory.open(data, 1, kafka, SERVER);
+        Path otherFile = Files.createFile(writeJob(directory, "order-stats").resolveSibling("other.json"));
+
+        directory.resetFor("16384");
+
+        assertThat(directory.dslJobFile().isPresent()).isEqualTo(retained);
+        assertThat(otherFile).doesNotExist();
+    }
 }

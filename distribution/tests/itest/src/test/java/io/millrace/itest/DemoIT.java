@@ -39,6 +39,8 @@ class DemoIT {
         try (Millrace demo = Millrace.fork(data, "demo", "--seconds", "600", "--rate", "200")) {
             demo.await("orders to come back counted", LIMIT, () -> counted(demo) > 1_000);
             whatIsTypedBesideItWorks(demo);
+            assertThat(Millrace.commandWith(Map.of("MILLRACE_URL", demo.url()), LIMIT, "job", "plan", "order-stats").output())
+                    .contains("Engine: millrace", "KSTREAM-SOURCE");
             demo.kill();
         }
         try (Millrace again = Millrace.fork(data, "demo", "--seconds", "10", "--rate", "200")) {
@@ -91,6 +93,15 @@ class DemoIT {
             String url = postgres.url().replace("jdbc:postgresql://", "postgresql://postgres@");
             assertThat(reconciled("--seconds", "1", "--postgres", url)).contains("counting the orders that the last run left behind");
         }
+    }
+
+    @Test
+    @Tag(Suite.COMPAT)
+    void aDirectoryOfAnEarlierReleaseKeepsItsDslJob() throws IOException, InterruptedException {
+        String earlier = "{\"name\": \"order-stats\", \"job\": \"order-stats\", \"config\": {\"grace.seconds\": \"600\"}}";
+        Path job = Files.writeString(Files.createDirectories(folder.resolve("data/etc/jobs")).resolve("order-stats.json"), earlier);
+        reconciled("--seconds", "2");
+        assertThat(job).hasContent(earlier);
     }
 
     /** @return the demo's output */

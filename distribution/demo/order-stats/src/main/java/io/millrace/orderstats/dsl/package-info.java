@@ -1,2 +1,6 @@
-/** The demo's stream job: what each customer ordered, in windows of event time. */
+/**
+ * The demo's job in the {@code io.millrace.streams} DSL. It runs only in demo directories that an earlier release
+ * created, because the Kafka Streams version cannot read its state. New jobs should follow
+ * {@link io.millrace.orderstats.OrderStats}.
+ */
 package io.millrace.orderstats.dsl;
