@@ -83,7 +83,7 @@ class PluginAuthorIT {
 
     @Test
     void theStreamJobsOfTheirPageRunFromPlainJars() throws Exception {
-        Path classes = compiledFromPage("VisitsPerPage", "50-streams");
+        Path classes = compiled("VisitsPerPage", Files.readString(Path.of("src/test/resources/io/millrace/itest/VisitsPerPage.java.txt")), "50-streams");
         try (PluginTestKit kit = PluginTestKit.start()) {
             kit.install("wordcount", compiledFromPage("WordCount", "45-kafka-streams"));
             startJob(kit, """
@@ -117,6 +117,10 @@ class PluginAuthorIT {
         String page = Files.readString(Path.of("..", "..", "..", "docs", "streams.md"));
         String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1))
                 .filter(block -> block.contains("class " + name + " ")).findFirst().orElseThrow();
+        return compiled(name, source, bundle);
+    }
+
+    private Path compiled(String name, String source, String bundle) throws IOException {
         Path classes = folder.resolve(name);
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, System.out, System.err, "-d", classes.toString(), "-cp",
                 String.join(File.pathSeparator, jar(bundle), jar("35-kafka")), Files.writeString(folder.resolve(name + ".java"), source).toString())).isZero();
