@@ -33,8 +33,16 @@ class MentionedCommandsTest {
     /** A command quoted in a message. A concatenated expression in it counts as one argument. */
     private static final Pattern QUOTED_COMMAND = Pattern.compile("'(millrace [^'\\n]*)'");
     /** Options of Kafka's tools, which the docs also mention, and of the demo, which parses its own. */
-    private static final Set<String> FOREIGN =
-            Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
+    private static final Set<String> FOREIGN = Set.of(
+            "--entity-type",
+            "--expire",
+            "--throttle",
+            "--verify",
+            "--swap",
+            "--postgres",
+            "--nodes",
+            "--seconds",
+            "--kill");
 
     private static Stream<String> read(String directory, Predicate<String> file) throws IOException {
         try (Stream<Path> files =
