@@ -124,7 +124,7 @@ class MetricsIT {
     }
 
     private static List<String> alerts(String page) {
-        String alerts = page.substring(page.indexOf("## Alerts"), page.indexOf("## What it costs"));
+        String alerts = page.substring(page.indexOf("## Alerts"), page.indexOf("## Metric names"));
         return alerts.lines().filter(line -> line.startsWith("| `")).map(line -> line.split("`")[1]).toList();
     }
 
