@@ -84,9 +84,11 @@ final class PageReader implements AutoCloseable {
         for (String name : List.of(
                 "millrace",
                 "kafka-acls",
+                "kafka-cluster",
                 "kafka-configs",
                 "kafka-console-producer",
                 "kafka-delegation-tokens",
+                "kafka-features",
                 "kafka-leader-election",
                 "kafka-log-dirs",
                 "kafka-metadata-quorum",

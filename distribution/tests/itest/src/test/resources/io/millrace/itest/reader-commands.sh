@@ -7,9 +7,11 @@ kafka() {
 }
 case $(basename "$0" .sh) in
     kafka-acls) kafka org.apache.kafka.tools.AclCommand "$@" ;;
+    kafka-cluster) kafka org.apache.kafka.tools.ClusterTool "$@" ;;
     kafka-configs) kafka kafka.admin.ConfigCommand "$@" ;;
     kafka-console-producer) kafka org.apache.kafka.tools.ConsoleProducer "$@" ;;
     kafka-delegation-tokens) kafka org.apache.kafka.tools.DelegationTokenCommand "$@" ;;
+    kafka-features) kafka org.apache.kafka.tools.FeatureCommand "$@" ;;
     kafka-leader-election) kafka org.apache.kafka.tools.LeaderElectionCommand "$@" ;;
     kafka-log-dirs) kafka org.apache.kafka.tools.LogDirsCommand "$@" ;;
     kafka-metadata-quorum) kafka org.apache.kafka.tools.MetadataQuorumCommand "$@" ;;
@@ -25,8 +27,8 @@ case "$start $*" in
     "start in the background "*)
         # Use free ports, and a configuration directory that no other test sees.
         case " $* " in
-            *" --join "*) set -- "$@" --listen localhost:0 --http localhost:0 ;;
             *" --http "*) ;;
+            *" --join "*) set -- "$@" --listen localhost:0 --http localhost:0 ;;
             *) set -- "$@" --listen "localhost:$KAFKA_PORT" --http "localhost:$HTTP_PORT" ;;
         esac
         case " $* " in *" --etc "*) ;; *) mkdir -p etc && set -- "$@" --etc etc ;; esac
