@@ -10,7 +10,7 @@ import java.util.Set;
  * @param logging  packages of slf4j
  * @param jackson  packages of the platform's Jackson, imported where the plugin has none of its own
  * @param streams  packages of the stream engine's DSL, imported where the plugin has a stream job
- * @param kafkaStreams packages of Kafka Streams and RocksDB, imported where the plugin has a program for it
+ * @param kafkaStreams packages of Kafka Streams, RocksDB and the row serdes, imported where the plugin has a program for it
  * @param jdk      packages of the JDK outside of java.*, imported optionally
  */
 public record WrapImports(Map<String, String> kafka, Set<String> logging, Map<String, String> jackson, Map<String, String> streams,

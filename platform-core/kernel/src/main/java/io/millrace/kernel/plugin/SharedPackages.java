@@ -35,7 +35,7 @@ final class SharedPackages {
             } else if (bundle.getSymbolicName().equals(WrapImports.STREAMS)) {
                 streams.putAll(exports(bundle, WrapImports.STREAMS));
             } else if (bundle.getSymbolicName().equals(WrapImports.HOSTED)) {
-                kafkaStreams.putAll(exports(bundle, "org."));
+                kafkaStreams.putAll(exports(bundle, ""));
             }
         }
         Set<String> logging = new TreeSet<>();
