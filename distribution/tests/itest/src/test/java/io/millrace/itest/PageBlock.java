@@ -15,7 +15,7 @@ record PageBlock(int line, String language, String text, String file) {
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
     private static final Pattern CLASS = Pattern.compile("(?m)^public .*class (\\w+)");
-    private static final Pattern FILE = Pattern.compile("`([\\w.-]+\\.(?:java|json|properties))`[^`]*\\z");
+    private static final Pattern FILE = Pattern.compile("`([\\w.-]+\\.(?:go|java|json|mjs|properties|py))`[^`]*\\z");
 
     static List<PageBlock> of(String page) {
         List<PageBlock> blocks = new ArrayList<>();

@@ -87,6 +87,7 @@ final class PageReader implements AutoCloseable {
                 "kafka-cluster",
                 "kafka-configs",
                 "kafka-console-producer",
+                "kafka-consumer-groups",
                 "kafka-delegation-tokens",
                 "kafka-features",
                 "kafka-leader-election",
@@ -196,9 +197,11 @@ final class PageReader implements AutoCloseable {
         }
     }
 
-    /** Reports all failures at once, so that they can be fixed in one pass. */
+    /** Reports all failures since the last call at once, so that they can be fixed in one pass. */
     void assertAllExamplesPassed() {
-        assertThat(failures)
+        List<String> reported = List.copyOf(failures);
+        failures.clear();
+        assertThat(reported)
                 .as("examples that do not behave as their pages say")
                 .isEmpty();
     }

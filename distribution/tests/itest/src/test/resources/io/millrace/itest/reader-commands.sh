@@ -10,6 +10,7 @@ case $(basename "$0" .sh) in
     kafka-cluster) kafka org.apache.kafka.tools.ClusterTool "$@" ;;
     kafka-configs) kafka kafka.admin.ConfigCommand "$@" ;;
     kafka-console-producer) kafka org.apache.kafka.tools.ConsoleProducer "$@" ;;
+    kafka-consumer-groups) kafka org.apache.kafka.tools.consumer.group.ConsumerGroupCommand "$@" ;;
     kafka-delegation-tokens) kafka org.apache.kafka.tools.DelegationTokenCommand "$@" ;;
     kafka-features) kafka org.apache.kafka.tools.FeatureCommand "$@" ;;
     kafka-leader-election) kafka org.apache.kafka.tools.LeaderElectionCommand "$@" ;;
