@@ -133,7 +133,7 @@ class StartPagesIT {
                             "./mvnw ", "# the build that runs this test",
                             "tar xzf", "tar() { ln -s $MILLRACE_HOME millrace-unpacked; }\n(. $BLOCK)",
                             "sudo ", "# DebianPackageIT",
-                            "docker build", "millrace start --background\n" + CONTAINERS + "+"));
+                            "docker build", CONTAINERS + "millrace start --background\n+"));
             reader.assertAllExamplesPassed();
         }
     }
