@@ -26,6 +26,7 @@ public abstract class InputPartition {
     private long headOffset;
     private long headTimestamp;
     private RecordException failure;
+    private long skipped;
 
     protected InputPartition(String topic, int partition) {
         this.topic = topic;
@@ -74,6 +75,11 @@ public abstract class InputPartition {
         if (!head) {
             advance();
         }
+    }
+
+    /** The number of records that moved the position without being processed. */
+    public final long skipped() {
+        return skipped;
     }
 
     public final boolean hasHead() {
@@ -143,6 +149,7 @@ public abstract class InputPartition {
         }
         if (headTimestamp < 0) {
             position = record.offset() + 1;
+            skipped++;
             return false;
         }
         headOffset = record.offset();

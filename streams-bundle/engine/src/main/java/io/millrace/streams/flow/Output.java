@@ -15,4 +15,9 @@ public interface Output {
     default void send(String topic, int partition, byte[] key, byte[] value, long timestamp) {
         send(topic, partition, key, value, timestamp, List.of());
     }
+
+    /** Returns the partition count of an output topic, or 0 if it is unknown. May block while the topic is auto-created. */
+    default int partitionCount(String topic) {
+        return 0;
+    }
 }

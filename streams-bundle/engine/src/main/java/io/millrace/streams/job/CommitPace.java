@@ -56,6 +56,14 @@ final class CommitPace {
         stride = nanos > STRIDE_NANOS ? (int) Math.max(1, processed * STRIDE_NANOS / nanos) : Math.min(LONGEST_STRIDE, stride * 2);
     }
 
+    /** Schedules a commit for work that was done without processing a record. */
+    void requireCommit(long now) {
+        if (records == 0) {
+            records = 1;
+            dueAt = now + intervalNanos;
+        }
+    }
+
     boolean isPending() {
         return records > 0;
     }

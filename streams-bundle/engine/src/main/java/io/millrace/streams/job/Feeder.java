@@ -101,18 +101,20 @@ final class Feeder {
         }
     }
 
-    /** Hands what is ready to the task. Called by the worker. */
-    void deliver() {
+    /** Hands what is ready to the task. Called by the worker. @return whether the task skipped records */
+    boolean deliver() {
         if (failure != null) {
             throw failure;
         }
+        long skipped = input.skipped();
         while (input.waitingChunks() < SLICES_AHEAD) {
             Chunk chunk = ahead.poll();
             if (chunk == null) {
-                return;
+                break;
             }
             input.add(chunk);
         }
+        return input.skipped() > skipped;
     }
 
     private boolean isCaughtUp() {

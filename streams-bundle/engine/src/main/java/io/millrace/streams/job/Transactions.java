@@ -70,6 +70,16 @@ final class Transactions implements Output, AutoCloseable {
         producer.send(record);
     }
 
+    @Override
+    public int partitionCount(String topic) {
+        return producer.partitionsFor(topic).size();
+    }
+
+    /** Whether anything was written since the last commit. */
+    boolean isOpen() {
+        return open;
+    }
+
     private void begin() {
         if (!open) {
             producer.beginTransaction();

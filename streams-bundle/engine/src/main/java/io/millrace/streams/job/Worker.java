@@ -116,7 +116,7 @@ final class Worker {
         long committedAt = System.nanoTime();
         while (!stopping) {
             int done = 0;
-            feeders.forEach(Feeder::deliver);
+            deliver();
             answer();
             for (Task task : tasks) {
                 done += turn(task);
@@ -145,6 +145,17 @@ final class Worker {
         }
         if (pace.isPending()) {
             commit();
+        }
+    }
+
+    /** Skipped records, their dead letters and the output of a processor's {@code init} need a commit even if no record follows. */
+    private void deliver() {
+        boolean skipped = false;
+        for (Feeder feeder : feeders) {
+            skipped |= feeder.deliver();
+        }
+        if (!pace.isPending() && (skipped || transactions.isOpen())) {
+            pace.requireCommit(System.nanoTime());
         }
     }
 
