@@ -12,12 +12,14 @@ import io.millrace.streams.StreamJob;
 import io.millrace.streams.job.ShardPlacement.Mode;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,8 @@ final class Jobs implements PluginHost, HealthCheck {
     private final Map<String, Job> jobs = new ConcurrentSkipListMap<>();
     /** Class names by {@link StreamJob#name} or as their host calls them, for each plugin that has some. */
     private final Map<Plugin, Map<String, String>> plugins = new IdentityHashMap<>();
+    /** All plugins, including those without jobs. */
+    private final Set<Plugin> installed = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<ProgramHost> hosts;
     /** Null as long as there is no broker, as the placement is. */
     private RunFactory maker;
@@ -133,7 +137,7 @@ final class Jobs implements PluginHost, HealthCheck {
         }
         Plugin plugin = provider(job.spec().job());
         if (plugin == null) {
-            job.idle(JobState.WAITING, "waits for a plugin that provides the job " + job.spec().job());
+            job.idle(JobState.WAITING, MissingJobClass.describe(job.spec().job(), installed));
             return;
         }
         try {
@@ -179,6 +183,7 @@ final class Jobs implements PluginHost, HealthCheck {
 
     @Override
     public synchronized void arrived(Plugin plugin) {
+        installed.add(plugin);
         try {
             index(plugin);
             jobs.values().forEach(this::startIfPossible);
@@ -260,6 +265,8 @@ final class Jobs implements PluginHost, HealthCheck {
             throw new PluginException("interrupted while switching jobs to plugin " + candidate.name() + " " + candidate.version(), e);
         }
         plugins.remove(current);
+        installed.remove(current);
+        installed.add(candidate);
         if (provides) {
             // Jobs that waited for something only the new version provides.
             jobs.values().forEach(this::startIfPossible);
@@ -269,6 +276,7 @@ final class Jobs implements PluginHost, HealthCheck {
     @Override
     public synchronized void withdraw(Plugin plugin) {
         plugins.remove(plugin);
+        installed.remove(plugin);
         endSoon(running(plugin));
         for (Job job : running(plugin)) {
             halt(job, "waits for a plugin that provides the job " + job.spec().job());
