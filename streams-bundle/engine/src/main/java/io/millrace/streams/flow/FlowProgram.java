@@ -1,6 +1,7 @@
 package io.millrace.streams.flow;
 
 import io.millrace.api.job.Program;
+import java.util.Map;
 import java.util.Optional;
 
 /** A program written for another engine, such as Kafka Streams, that Millrace's engine may be able to run. */
@@ -19,5 +20,15 @@ public interface FlowProgram extends Program {
      */
     default Flow flow(int number) {
         return flow().orElseThrow();
+    }
+
+    /** Returns the job's config with the changes that the program made to it. */
+    default Map<String, String> effectiveConfig(Map<String, String> config) {
+        return config;
+    }
+
+    /** Returns whether the program has local state that cannot be fully restored from topics. */
+    default boolean needsLocalState() {
+        return false;
     }
 }

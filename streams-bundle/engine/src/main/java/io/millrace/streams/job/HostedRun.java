@@ -1,5 +1,6 @@
 package io.millrace.streams.job;
 
+import io.millrace.api.broker.Broker;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.job.Program;
 import io.millrace.api.job.ProgramLife;
@@ -14,14 +15,16 @@ final class HostedRun extends Run {
 
     private final Program program;
     private final LocalLogs logs;
+    private final EngineHandover handover;
     private volatile ProgramLife life;
     private volatile Figures figures = Figures.NONE;
     private volatile double rate;
 
-    HostedRun(JobSpec spec, Program program, LocalLogs logs, JobCounters counters) {
+    HostedRun(JobSpec spec, Program program, Broker broker, LocalLogs logs, JobCounters counters) {
         super(spec, counters);
         this.program = program;
         this.logs = logs;
+        this.handover = new EngineHandover(spec.name(), broker, logs);
     }
 
     @Override
@@ -31,6 +34,10 @@ final class HostedRun extends Run {
                 return Optional.empty();
             }
             status = new Status(JobState.STARTING, "");
+            handover.prepare(this::isStopping);
+            if (isStopping()) {
+                return Optional.empty();
+            }
             try (ProgramLife begun = program.start()) {
                 life = begun;
                 return observe(begun);

@@ -153,6 +153,11 @@ final class InternalTopics implements AutoCloseable {
         return positions;
     }
 
+    /** Commits offsets for a group that has no members. */
+    void commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) throws InterruptedException {
+        await(admin.alterConsumerGroupOffsets(group, offsets).all(), "commit the offsets of group " + group);
+    }
+
     /** Gives the space of records before the offsets back. */
     void deleteBefore(Map<TopicPartition, Long> offsets) throws InterruptedException {
         Map<TopicPartition, RecordsToDelete> deletions = new HashMap<>();

@@ -74,8 +74,10 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
                     Optional<Flow> flow =
                             hosted.program() instanceof FlowProgram program ? program.flow() : Optional.empty();
                     if (flow.isEmpty()) {
-                        deleteLocalState(spec, mode);
-                        yield new HostedRun(spec, hosted.program(), logs, job.counters());
+                        if (!(hosted.program() instanceof FlowProgram program && program.needsLocalState())) {
+                            deleteLocalState(spec, mode);
+                        }
+                        yield new HostedRun(spec, hosted.program(), broker, logs, job.counters());
                     }
                     yield create(
                             job,
@@ -100,8 +102,9 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
             Flow flow,
             Function<Shard, Flow> flows) {
         boolean distributed = mode == ShardPlacement.Mode.SHARDED;
+        JobSpec spec = effectiveSpec(job.spec(), definition);
         Function<Shard, JobRun> shardFactory = shard -> new JobRun(
-                job.spec(),
+                spec,
                 definition,
                 flows.apply(shard),
                 plugin.classLoader(),
@@ -123,6 +126,12 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
                         () -> placement.assignedShards(job.spec().name(), sharded),
                         shardFactory)
                 : unsharded;
+    }
+
+    private static JobSpec effectiveSpec(JobSpec spec, Definition definition) {
+        return definition instanceof Definition.Hosted(FlowProgram program)
+                ? new JobSpec(spec.name(), spec.job(), program.effectiveConfig(spec.config()))
+                : spec;
     }
 
     /** Deletes the job's local state. It may be stale, because other nodes may have run the tasks since. */
