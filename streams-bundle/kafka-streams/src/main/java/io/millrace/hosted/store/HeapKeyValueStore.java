@@ -1,8 +1,10 @@
 package io.millrace.hosted.store;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +33,25 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     /** A sorted index of the same entries. Null until the first range query. */
     private NavigableMap<Bytes, StoreEntry> sorted;
 
+    /** The open iterators that read from the sorted index, and so must be told of updates. */
+    private final List<EntryIterator> iterators = new ArrayList<>();
+
+    private final boolean persistent;
+    private boolean cached;
     private long bytes;
     private boolean open;
 
-    HeapKeyValueStore(String name, boolean cached, ChangeBuffer.Format format) {
+    /** @param persistent whether it replaces a RocksDB store */
+    HeapKeyValueStore(String name, boolean cached, boolean persistent, ChangeBuffer.Format format) {
         this.name = name;
+        this.cached = cached;
+        this.persistent = persistent;
         this.changes = new ChangeBuffer(name, cached, format);
     }
 
     /** Creates a store for values without timestamps. */
-    static HeapKeyValueStore plain(String name, boolean cached) {
-        return new HeapKeyValueStore(name, cached, ChangelogFormats.PLAIN) {
+    static HeapKeyValueStore plain(String name, boolean cached, boolean persistent) {
+        return new HeapKeyValueStore(name, cached, persistent, ChangelogFormats.PLAIN) {
 
             /** The caller may keep the array and modify it. */
             @Override
@@ -105,6 +115,9 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
             if (sorted != null) {
                 sorted.put(key, entry);
             }
+        }
+        for (int i = 0; i < iterators.size(); i++) {
+            iterators.get(i).beforeUpdate(entry);
         }
         updateHeapUsage(key, entry.value, value);
         changes.put(key, entry, entry.value, copyIfShared(value));
@@ -188,6 +201,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
     @Override
     public void enableImmediateForwarding() {
+        cached = false;
         changes.enableImmediateForwarding();
     }
 
@@ -223,10 +237,19 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
     @Override
     public void writeChangelog() {
+        detachIterators();
         changes.writeChangelog();
     }
 
+    /** Called before entries leave the index, and at each commit, so that unclosed iterators do not slow down updates. */
+    private void detachIterators() {
+        while (!iterators.isEmpty()) {
+            iterators.removeLast().detach();
+        }
+    }
+
     private void remove(PendingChange deleted) {
+        detachIterators();
         entriesByKey.remove(deleted.key);
         if (sorted != null) {
             sorted.remove(deleted.key);
@@ -251,27 +274,72 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     @Override
     public void close() {
         open = false;
+        iterators.clear();
         entriesByKey.clear();
         sorted = null;
     }
 
-    /** Skips deleted entries, including those deleted during the iteration. */
+    /**
+     * Iterates over the keys that existed when it was opened. Like RocksDB, it returns the values of that time. Like
+     * Kafka's in-memory store and record cache, it returns the current values if it replaces one of those.
+     */
     private final class EntryIterator implements KeyValueIterator<Bytes, byte[]> {
 
-        private final Iterator<Map.Entry<Bytes, StoreEntry>> entries;
+        private Iterator<Map.Entry<Bytes, StoreEntry>> entries;
+        /** The original value of each entry that was updated since the iterator was opened. Null until then. */
+        private Map<StoreEntry, byte[]> originals;
+        /** The estimated heap usage of the copy that {@link #detach} made. */
+        private long copiedBytes;
+
         private KeyValue<Bytes, byte[]> next;
 
         EntryIterator(Collection<Map.Entry<Bytes, StoreEntry>> entries) {
             this.entries = entries.iterator();
+            iterators.add(this);
+        }
+
+        void beforeUpdate(StoreEntry entry) {
+            if (originals == null) {
+                originals = new IdentityHashMap<>();
+            }
+            if (!originals.containsKey(entry)) {
+                originals.put(entry, entry.value);
+            }
+        }
+
+        private byte[] originalValue(StoreEntry entry) {
+            return originals == null ? entry.value : originals.getOrDefault(entry, entry.value);
+        }
+
+        /** Copies the remaining entries, so that the iterator no longer depends on the store. */
+        void detach() {
+            List<Map.Entry<Bytes, StoreEntry>> remaining = new ArrayList<>();
+            entries.forEachRemaining(entry -> {
+                StoreEntry copy = new StoreEntry();
+                copy.value = originalValue(entry.getValue());
+                remaining.add(Map.entry(entry.getKey(), copy));
+            });
+            entries = remaining.iterator();
+            originals = null;
+            copiedBytes = (long) remaining.size() * HeapBudget.ENTRY_OVERHEAD;
+            bytes += copiedBytes;
         }
 
         @Override
         public boolean hasNext() {
             while (next == null && entries.hasNext()) {
                 Map.Entry<Bytes, StoreEntry> entry = entries.next();
-                if (entry.getValue().value != null) {
-                    next = new KeyValue<>(entry.getKey(), copyIfShared(entry.getValue().value));
+                byte[] value = originalValue(entry.getValue());
+                if (value != null && (cached || !persistent)) {
+                    StoreEntry current = copiedBytes == 0 ? entry.getValue() : entriesByKey.get(entry.getKey());
+                    value = current == null ? null : current.value;
                 }
+                if (value != null) {
+                    next = new KeyValue<>(entry.getKey(), copyIfShared(value));
+                }
+            }
+            if (next == null) {
+                close();
             }
             return next != null;
         }
@@ -296,7 +364,11 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
         @Override
         public void close() {
-            // There are no resources to release.
+            iterators.remove(this);
+            entries = Collections.emptyIterator();
+            originals = null;
+            bytes -= copiedBytes;
+            copiedBytes = 0;
         }
     }
 }

@@ -139,7 +139,7 @@ public final class StoreLayers {
                     store.name(),
                     inner.retention(),
                     (Long) inner.fields.get("windowSize"),
-                    (Boolean) inner.fields.get("retainDuplicates"),
+                    inner.retainDuplicates(),
                     false,
                     ChangelogFormats.PLAIN);
             windows.disableLogging();
@@ -152,22 +152,17 @@ public final class StoreLayers {
 
     private Optional<HeapLayer> onHeap(Class<?> type, String name) {
         if (type == MeteredTimestampedKeyValueStore.class) {
-            return Optional.of(meteredKeyValueStore(type, new TimestampedHeapKeyValueStore(name, cached)));
+            return Optional.of(meteredKeyValueStore(type, new TimestampedHeapKeyValueStore(name, cached, isRocksDb())));
         } else if (type == MeteredKeyValueStore.class) {
-            return Optional.of(meteredKeyValueStore(type, HeapKeyValueStore.plain(name, cached)));
+            return Optional.of(meteredKeyValueStore(type, HeapKeyValueStore.plain(name, cached, isRocksDb())));
         } else if (type == MeteredTimestampedWindowStore.class) {
-            return Optional.of(
-                    meteredWindowStore(type, new TimestampedHeapWindowStore(name, retention(), windowSize(), cached)));
+            return Optional.of(meteredWindowStore(
+                    type, new TimestampedHeapWindowStore(name, retention(), windowSize(), retainDuplicates(), cached)));
         } else if (type == MeteredWindowStore.class) {
             return Optional.of(meteredWindowStore(
                     type,
                     new HeapWindowStore(
-                            name,
-                            retention(),
-                            windowSize(),
-                            (Boolean) fields.get("retainDuplicates"),
-                            cached,
-                            ChangelogFormats.PLAIN)));
+                            name, retention(), windowSize(), retainDuplicates(), cached, ChangelogFormats.PLAIN)));
         } else if (type == MeteredSessionStore.class) {
             HeapSessionStore sessions = new HeapSessionStore(name, retention(), cached);
             return Optional.of(new HeapLayer(
@@ -195,6 +190,14 @@ public final class StoreLayers {
 
     /** @param typed the metered store that processors use, which wraps {@code bytes} */
     public record HeapLayer(StateStore typed, HeapStore bytes) {}
+
+    private boolean isRocksDb() {
+        return innermost.startsWith("RocksDB");
+    }
+
+    private boolean retainDuplicates() {
+        return (Boolean) fields.get("retainDuplicates");
+    }
 
     private long retention() {
         return (Long) fields.get("retentionPeriod");
