@@ -35,7 +35,7 @@ final class StoreQuery {
         try {
             StateStore actual = store(store, new ActualStore());
             Object key = TextKey.of(actual, text);
-            StoreQueryResult answer = new StoreQueryResult(store, key);
+            StoreQueryResult answer = new StoreQueryResult(actual, key);
             switch (actual) {
                 case VersionedKeyValueStore<?, ?> _ -> answer.value(latest(store, key));
                 // Not from 1970 on: a store with a cache would try every minute since then, which takes many seconds.
