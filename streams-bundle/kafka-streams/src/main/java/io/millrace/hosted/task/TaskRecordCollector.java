@@ -9,9 +9,13 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.metrics.Sensor;
+import org.apache.kafka.common.record.internal.AbstractRecords;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.streams.errors.ErrorHandlerContext;
 import org.apache.kafka.streams.errors.ProcessingExceptionHandler;
@@ -19,6 +23,7 @@ import org.apache.kafka.streams.errors.ProductionExceptionHandler;
 import org.apache.kafka.streams.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import org.apache.kafka.streams.errors.StreamsException;
 import org.apache.kafka.streams.errors.internals.DefaultErrorHandlerContext;
+import org.apache.kafka.streams.errors.internals.FailedProcessingException;
 import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
@@ -28,6 +33,9 @@ import org.apache.kafka.streams.processor.internals.RecordCollector;
 /** Writes the output of sink nodes, and dead letter queue records, to the task's transaction. */
 final class TaskRecordCollector implements RecordCollector {
 
+    /** The default {@code max.request.size}. Jobs that change it run on Kafka Streams. */
+    private static final int MAX_RECORD_BYTES = 1024 * 1024;
+
     private final TaskId task;
     private final Output output;
     private final ToIntFunction<String> partitions;
@@ -35,7 +43,7 @@ final class TaskRecordCollector implements RecordCollector {
     private final Sensor droppedRecordsSensor;
     private final PunctuationScheduler scheduler;
 
-    /** @param partitions returns a topic's partition count, or 0 if the topic does not exist */
+    /** @param partitions returns the partition count of a source or internal topic, and 0 for any other */
     TaskRecordCollector(
             TaskId task,
             Output output,
@@ -67,7 +75,8 @@ final class TaskRecordCollector implements RecordCollector {
             send(topic, key, value, headers, (Integer) null, timestamp, keySerializer, valueSerializer, node, context);
             return;
         }
-        int count = partitions.applyAsInt(topic);
+        int known = partitions.applyAsInt(topic);
+        int count = known > 0 ? known : output.partitionCount(topic);
         if (count == 0) {
             throw new StreamsException("processor " + node + " writes to the topic " + topic
                     + " with a custom partitioner, but the topic does not exist; create it");
@@ -111,6 +120,14 @@ final class TaskRecordCollector implements RecordCollector {
                     new ProducerRecord<>(topic, partition, timestamp, key, value, headers), e, origin, node, context);
             return;
         }
+        // The exact size is computed only for large records.
+        if (length(keyBytes) + length(valueBytes) > MAX_RECORD_BYTES / 2
+                && skipIfTooLarge(
+                        new ProducerRecord<>(topic, partition, timestamp, keyBytes, valueBytes, headers),
+                        node,
+                        context)) {
+            return;
+        }
         output.send(
                 topic,
                 partition == null ? Output.BY_KEY : partition,
@@ -118,6 +135,41 @@ final class TaskRecordCollector implements RecordCollector {
                 valueBytes,
                 timestamp == null ? scheduler.now() : timestamp,
                 headers == null ? List.of() : headers);
+    }
+
+    private static long length(byte[] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+
+    /**
+     * Passes an oversized record to the exception handler before the producer rejects it, which would abort the
+     * transaction.
+     *
+     * @return whether the record is to be skipped
+     */
+    private boolean skipIfTooLarge(
+            ProducerRecord<byte[], byte[]> record, String node, InternalProcessorContext<?, ?> context) {
+        int size = AbstractRecords.estimateSizeInBytesUpperBound(
+                RecordBatch.CURRENT_MAGIC_VALUE,
+                CompressionType.NONE,
+                record.key(),
+                record.value(),
+                record.headers().toArray());
+        // Changelog records have no node. Skipping one would lose state.
+        if (size <= MAX_RECORD_BYTES || node == null) {
+            return false;
+        }
+        RecordTooLargeException failure = new RecordTooLargeException("a record for the topic " + record.topic()
+                + " has " + size + " bytes, which exceeds max.request.size (" + MAX_RECORD_BYTES + ")");
+        ProductionExceptionHandler.Response response =
+                handler.handleError(errorContext(node, context), record, failure);
+        sendToDeadLetterQueue(response.deadLetterQueueRecords());
+        if (response.result() != ProductionExceptionHandler.Result.RESUME) {
+            // This type bypasses the processing exception handler.
+            throw new FailedProcessingException(failure.getMessage(), node, failure);
+        }
+        droppedRecordsSensor.record();
+        return true;
     }
 
     private static StreamsException serdeMismatch(
