@@ -37,6 +37,11 @@ final class EarlierLife {
 
     private EarlierLife() {}
 
+    /** Exists if Millrace's engine was the last to run the job. */
+    static String checkpointTopic(String job) {
+        return job + "-job.checkpoint-changelog";
+    }
+
     /** Of Kafka Streams, for the platform's own engine. If that fails, the job starts nevertheless, later. */
     static void end(Settings settings, ClusterInstances instances) {
         end(settings, instances, false);
@@ -54,7 +59,7 @@ final class EarlierLife {
         try (Admin admin = admin(client)) {
             Predicate<String> stays = id -> all && instances.belongsToAnotherLiveNode(settings.job(), id);
             removeMembers(admin, settings.job(), instances.isClustered(), stays);
-            String checkpoint = settings.job() + "-job.checkpoint-changelog";
+            String checkpoint = checkpointTopic(settings.job());
             boolean wasOwn = all && admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get().contains(checkpoint);
             abortTransactions(admin, settings.job(), wasOwn, stays);
             if (wasOwn) {

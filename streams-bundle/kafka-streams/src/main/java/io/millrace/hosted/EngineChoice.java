@@ -1,12 +1,10 @@
 package io.millrace.hosted;
 
 import io.millrace.api.plugin.PluginException;
-import io.millrace.hosted.task.PatternSources;
 import io.millrace.streams.flow.FlowProgram;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.consumer.internals.AutoOffsetResetStrategy;
+import java.util.stream.Stream;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 
 /**
@@ -19,30 +17,18 @@ record EngineChoice(boolean isMillrace, String reason) {
 
     static final String SETTING = "engine";
     private static final String KAFKA_STREAMS = "kafka-streams";
-    /** Settings that only Kafka's own clients implement. Each may have a client prefix such as {@code producer.}. */
-    private static final List<String> CLIENT_ONLY_SETTINGS = List.of(
-            "interceptor.classes",
-            "metric.reporters",
-            "compression.type",
-            "partitioner.class",
-            "max.request.size",
-            "default.client.supplier",
-            "exclude.internal.topics");
-    /** The maximum value of each setting that Millrace's engine supports. The minimum is 1. */
-    private static final Map<String, Integer> MAX_VALUES =
-            Map.of("commit.interval.ms", 60_000, "num.stream.threads", 64);
 
     /** @throws PluginException if the configured engine is unknown or cannot run the topology */
-    static EngineChoice of(Settings settings, InternalTopologyBuilder topology) throws PluginException {
+    static EngineChoice of(Settings settings, List<Feature> features) throws PluginException {
         String configured = settings.values().getOrDefault(SETTING, "auto");
         return switch (configured) {
             case "auto" ->
-                unsupportedFeature(settings, topology)
+                unsupportedFeature(features)
                         .map(unsupported -> new EngineChoice(false, ", because " + unsupported))
                         .orElse(new EngineChoice(true, ""));
             case KAFKA_STREAMS -> new EngineChoice(false, ", as set in the job's config");
             case FlowProgram.ENGINE -> {
-                Optional<String> unsupported = unsupportedFeature(settings, topology);
+                Optional<String> unsupported = unsupportedFeature(features);
                 if (unsupported.isPresent()) {
                     throw new PluginException("job " + settings.job() + " is configured for the engine "
                             + FlowProgram.ENGINE + ", which cannot run it because " + unsupported.get()
@@ -56,37 +42,18 @@ record EngineChoice(boolean isMillrace, String reason) {
         };
     }
 
-    /** Describes the first feature that only Kafka Streams itself supports, or returns empty if none is used. */
-    private static Optional<String> unsupportedFeature(Settings settings, InternalTopologyBuilder topology) {
-        for (String pattern : PatternSources.withUnsupportedResetStrategy(topology)) {
-            return Optional.of(
-                    "the source of " + pattern + " has an offset reset strategy other than earliest or latest");
-        }
-        for (String topic : topology.fullSourceTopicNames()) {
-            AutoOffsetResetStrategy reset = topology.offsetResetStrategy(topic);
-            if (reset != null && reset != AutoOffsetResetStrategy.EARLIEST && reset != AutoOffsetResetStrategy.LATEST) {
-                return Optional.of("the source of " + topic + " has the offset reset strategy " + reset);
-            }
-        }
-        return settings.values().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .filter(setting -> requiresKafkaStreams(setting.getKey(), setting.getValue()))
+    /** Describes how the job uses the first feature that is not on the list of Millrace's engine. */
+    private static Optional<String> unsupportedFeature(List<Feature> features) {
+        return features.stream()
+                .filter(feature -> !feature.isSupported())
                 .findFirst()
-                .map(setting -> "its config has " + setting.getKey() + "=" + setting.getValue());
+                .map(Feature::usage);
     }
 
-    private static boolean requiresKafkaStreams(String key, String value) {
-        if (key.equals("max.task.idle.ms")) {
-            return !value.strip().equals("0");
-        }
-        if (key.endsWith("auto.offset.reset")) {
-            return !List.of("earliest", "latest").contains(value.strip());
-        }
-        if (MAX_VALUES.containsKey(key)) {
-            return !value.strip().matches("[1-9]\\d{0,8}") || Integer.parseInt(value.strip()) > MAX_VALUES.get(key);
-        }
-        return CLIENT_ONLY_SETTINGS.stream()
-                .anyMatch(name -> key.equals(name) || key.endsWith("." + name) && !key.startsWith("topic."));
+    /** Returns all features that a job uses. */
+    static List<Feature> features(Settings settings, InternalTopologyBuilder topology) {
+        return Stream.concat(TopologyFeatures.of(topology).stream(), SettingFeatures.of(settings).stream())
+                .toList();
     }
 
     /** Returns the first line of the job's plan. */

@@ -18,6 +18,18 @@ record Settings(String job, Map<String, String> values) {
     /** Before these keys stand those that a client of its own gets. */
     private static final List<String> CLIENTS = List.of("", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "producer.", "admin.");
 
+    private static final List<String> FIXED = List.of("application.id", "bootstrap.servers", "processing.guarantee", "state.dir", "group.protocol");
+    private static final List<String> SECURITY_PREFIXES = List.of("security.", "sasl.", "ssl.");
+
+    static String withoutClientPrefix(String key) {
+        return CLIENTS.stream().filter(prefix -> !prefix.isEmpty() && key.startsWith(prefix)).findFirst().map(prefix -> key.substring(prefix.length())).orElse(key);
+    }
+
+    /** Whether Millrace sets the key, or needs it to connect the job to the cluster. @param key without a client prefix */
+    static boolean isManaged(String key) {
+        return FIXED.contains(key) || SECURITY_PREFIXES.stream().anyMatch(key::startsWith);
+    }
+
     /** @throws PluginException naming every key that the user set and that is the platform's */
     static Settings of(String job, Map<String, String> config, String bootstrapServers, Path state) throws PluginException {
         Map<String, String> fixed = new LinkedHashMap<>();

@@ -48,7 +48,8 @@ record Shape(Set<String> inputs, Collection<Set<String>> together, Map<String, S
             part.stateChangelogTopics.forEach((topic, settings) -> kept.put(topic, settings.getClass().getSimpleName().startsWith("Windowed")
                     ? "window store of " + topic : "store of " + topic));
         }
-        inputs.removeAll(kept.keySet());
+        // A source topic that serves as a changelog is still an input.
+        builder.subtopologyToTopicsInfo().values().forEach(part -> inputs.removeAll(part.repartitionSourceTopics.keySet()));
         // Those that no topic matches.
         builder.allSourcePatternStrings().forEach(inputs::remove);
         List<Set<String>> together = new ArrayList<>();

@@ -13,6 +13,8 @@ import io.millrace.hosted.task.TopologyFlow;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.FlowProgram;
 import java.lang.reflect.InvocationTargetException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
@@ -25,30 +27,43 @@ import java.util.stream.Collectors;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The topology that a class of a plugin makes. It is made anew for every life, since Kafka Streams keeps things in it. */
 final class TopologyProgram implements FlowProgram {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TopologyProgram.class);
+
     private final Plugin plugin;
     private final String className;
+    /** What the program is given each time. */
+    private final Settings given;
+    private final ProgramSettings changes;
+    /** With the program's changes. */
     private final Settings settings;
     private final Shape shape;
     private final Supplier<LocalLogs> logs;
     private final ClusterInstances instances;
     private final HeapBudget room;
     private final EngineChoice choice;
+    private final boolean needsLocalState;
     private final Optional<Flow> flow;
 
-    private TopologyProgram(Plugin plugin, String className, Settings settings, Shape shape, Supplier<LocalLogs> logs, ClusterInstances instances, HeapBudget room)
-            throws PluginException {
+    private TopologyProgram(Plugin plugin, String className, Settings given, ProgramSettings changes, Shape shape, Supplier<LocalLogs> logs,
+            ClusterInstances instances, HeapBudget room) throws PluginException {
         this.plugin = plugin;
         this.className = className;
-        this.settings = settings;
+        this.given = given;
+        this.changes = changes;
+        this.settings = changes.effective();
         this.shape = shape;
         this.logs = logs;
         this.instances = instances;
         this.room = room;
-        this.choice = EngineChoice.of(settings, shape.builder());
+        List<Feature> features = EngineChoice.features(settings, shape.builder());
+        this.choice = EngineChoice.of(settings, features);
+        this.needsLocalState = features.stream().anyMatch(TopologyFeatures::needsLocalState);
         this.flow = choice.isMillrace() ? Optional.of(flow(settings)) : Optional.empty();
     }
 
@@ -79,7 +94,7 @@ final class TopologyProgram implements FlowProgram {
         @Override
         public InternalTopologyBuilder builder() {
             try {
-                return Shape.builder(make(plugin, className, settings)).rewriteTopology(new StreamsConfig(settings.properties()));
+                return Shape.builder(make(plugin, className, given.properties())).rewriteTopology(new StreamsConfig(settings.properties()));
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(Failure.line(e), e);
             }
@@ -95,8 +110,14 @@ final class TopologyProgram implements FlowProgram {
     static TopologyProgram define(Plugin plugin, String className, Settings settings, Supplier<LocalLogs> logs, ClusterInstances instances, HeapBudget room)
             throws PluginException {
         try (var _ = PluginScope.of(plugin)) {
-            StreamsConfig config = new StreamsConfig(settings.properties());
-            return new TopologyProgram(plugin, className, settings, Shape.of(make(plugin, className, settings), config), logs, instances, room);
+            Properties properties = settings.properties();
+            Topology topology = make(plugin, className, properties);
+            ProgramSettings changes = ProgramSettings.of(settings, properties);
+            if (!changes.ignored().isEmpty()) {
+                LOG.warn("job {}: ignoring the program's values for {}, because Millrace manages these settings", settings.job(), changes.ignored());
+            }
+            Shape shape = Shape.of(topology, new StreamsConfig(changes.effective().properties()));
+            return new TopologyProgram(plugin, className, settings, changes, shape, logs, instances, room);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             Throwable cause = e instanceof InvocationTargetException wrapped && wrapped.getCause() != null ? wrapped.getCause() : e;
             throw new PluginException("job " + settings.job() + " (" + className + " of plugin " + plugin.name() + ") cannot be defined: "
@@ -104,13 +125,13 @@ final class TopologyProgram implements FlowProgram {
         }
     }
 
-    private static Topology make(Plugin plugin, String className, Settings settings) throws ReflectiveOperationException {
+    private static Topology make(Plugin plugin, String className, Properties properties) throws ReflectiveOperationException {
         Object program = plugin.load(className).getConstructor().newInstance();
         Object made;
         if (program instanceof Function<?, ?> function) {
             @SuppressWarnings("unchecked")
             Function<Properties, ?> ofProperties = (Function<Properties, ?>) function;
-            made = ofProperties.apply(settings.properties());
+            made = ofProperties.apply(properties);
         } else {
             made = ((Supplier<?>) program).get();
         }
@@ -122,7 +143,7 @@ final class TopologyProgram implements FlowProgram {
 
     @Override
     public String plan() {
-        return choice.describe() + "\n" + shape.description();
+        return choice.describe() + "\n" + changes.describeIgnored() + shape.description();
     }
 
     @Override
@@ -166,14 +187,30 @@ final class TopologyProgram implements FlowProgram {
 
     @Override
     public Flow flow(int number) {
-        return flow(settings.beside(number));
+        try (var _ = PluginScope.of(plugin)) {
+            return flow(settings.beside(number));
+        }
+    }
+
+    @Override
+    public Map<String, String> effectiveConfig(Map<String, String> config) {
+        return settings.values();
+    }
+
+    @Override
+    public boolean needsLocalState() {
+        return needsLocalState;
     }
 
     @Override
     public ProgramLife start() {
         try (var _ = PluginScope.of(plugin)) {
+            if (logs.get().partitions(EarlierLife.checkpointTopic(settings.job())).isPresent()) {
+                // Millrace's engine ran it last. Its files may have uncommitted changes, and no changelog offsets.
+                settings.forget();
+            }
             EarlierLife.endAll(settings, instances);
-            return StreamsLife.begin(settings, make(plugin, className, settings), plugin.classLoader(), logs.get(), instances);
+            return StreamsLife.begin(settings, make(plugin, className, given.properties()), plugin.classLoader(), logs.get(), instances);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(Failure.line(e), e);
         }

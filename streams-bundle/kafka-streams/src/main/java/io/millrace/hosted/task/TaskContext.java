@@ -68,10 +68,6 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
                     + " outside of its own methods; call getStateStore() in init(), and do not share processor"
                     + " instances");
         }
-        StateStore global = stores.globalStore(name);
-        if (global != null) {
-            return (S) Nodes.readable(global);
-        }
         if (!currentNode.stateStores.contains(name)) {
             throw new StreamsException("processor " + currentNode.name() + " accessed store " + name
                     + ", which is not connected to it; name the store when the "

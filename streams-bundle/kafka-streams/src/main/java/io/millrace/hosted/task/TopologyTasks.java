@@ -14,10 +14,9 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.internals.StreamsConfigUtils;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
-import org.apache.kafka.streams.processor.internals.ProcessorTopology;
 import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
 
-/** Creates the tasks for one attempt of a topology, and owns its metrics and global stores. */
+/** Creates the tasks for one attempt of a topology, and owns its metrics. */
 final class TopologyTasks implements Tasks {
 
     private final List<Integer> nodeGroupIds;
@@ -25,8 +24,6 @@ final class TopologyTasks implements Tasks {
     private final InternalTopologyBuilder builder;
     private final Metrics metrics;
     private final TopologyTask.SharedResources shared;
-    /** Null if the topology has no global stores. */
-    private final GlobalTables globals;
 
     /**
      * @param builder      a builder that is ready to build
@@ -52,8 +49,6 @@ final class TopologyTasks implements Tasks {
                 heap,
                 StreamsConfigUtils.totalCacheSize(config) / Math.max(1, tasks));
         builder.buildTopology();
-        ProcessorTopology global = builder.buildGlobalStateTopology();
-        this.globals = global == null ? null : GlobalTables.start(job, global, config, streamsMetrics);
     }
 
     @Override
@@ -71,17 +66,7 @@ final class TopologyTasks implements Tasks {
     }
 
     @Override
-    public void check() {
-        if (globals != null) {
-            globals.check();
-        }
-    }
-
-    @Override
     public void close() {
-        if (globals != null) {
-            globals.close();
-        }
         metrics.close();
     }
 }

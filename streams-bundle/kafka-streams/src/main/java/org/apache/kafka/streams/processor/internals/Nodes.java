@@ -31,11 +31,6 @@ public final class Nodes {
         return AbstractReadWriteDecorator.wrapWithReadWriteStore(store);
     }
 
-    /** Wraps a global store in the read-only view that processors get. */
-    public static StateStore readable(StateStore store) {
-        return AbstractReadOnlyDecorator.getReadOnlyStore(store);
-    }
-
     /** Returns the converter from changelog records to the store's value format. */
     public static RecordConverter converter(StateStore store) {
         return StateManagerUtil.converterForStore(store);

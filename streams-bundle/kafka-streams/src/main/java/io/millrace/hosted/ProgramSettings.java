@@ -1,0 +1,52 @@
+package io.millrace.hosted;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A job's settings after its program has changed the {@link Properties} that it was given.
+ *
+ * @param ignored the keys that the program changed although Millrace manages them
+ */
+record ProgramSettings(Settings effective, Set<String> ignored) {
+
+    /** @throws IllegalArgumentException if a value has no string form that Kafka would parse */
+    static ProgramSettings of(Settings given, Properties changed) {
+        Map<String, String> values = new HashMap<>();
+        changed.forEach((key, value) -> values.put(key.toString(), text(key, value)));
+        Set<String> keys = new TreeSet<>(values.keySet());
+        keys.addAll(given.values().keySet());
+        Set<String> ignored = new TreeSet<>();
+        for (String key : keys) {
+            String original = given.values().get(key);
+            if (Settings.isManaged(Settings.withoutClientPrefix(key)) && !Objects.equals(original, values.get(key))) {
+                ignored.add(key);
+                values.compute(key, (_, _) -> original);
+            }
+        }
+        return new ProgramSettings(new Settings(given.job(), Map.copyOf(values)), ignored);
+    }
+
+    private static String text(Object key, Object value) {
+        return switch (value) {
+            case String _, Number _, Boolean _ -> value.toString();
+            case Class<?> type -> type.getName();
+            case Collection<?> list ->
+                list.stream().map(element -> text(key, element)).collect(Collectors.joining(","));
+            default ->
+                throw new IllegalArgumentException("it sets " + key + " to a "
+                        + value.getClass().getName() + "; use a string, number, boolean, class or list");
+        };
+    }
+
+    /** Returns a line for the job's plan, or an empty string if no setting is ignored. */
+    String describeIgnored() {
+        return ignored.isEmpty() ? "" : "Ignored: the program sets " + ignored + ", which Millrace manages\n";
+    }
+}
