@@ -2,6 +2,7 @@ package io.millrace.hosted;
 
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.hosted.store.HeapBudget;
+import io.millrace.hosted.task.Failure;
 import io.millrace.hosted.task.TopologyFlow;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Chunk;
@@ -48,6 +49,19 @@ final class FlowDriver implements AutoCloseable {
     private final Map<TopicPartition, Long> deliveredOffsets = new HashMap<>();
     private final List<Sent> uncommitted = new ArrayList<>();
     private final List<Task> tasks = new ArrayList<>();
+    private final List<String> closeFailures = new ArrayList<>();
+    private final Output output = new Output() {
+        @Override
+        public void send(
+                String topic, int partition, byte[] key, byte[] value, long timestamp, Iterable<Header> headers) {
+            FlowDriver.this.send(topic, partition, key, value, timestamp, headers);
+        }
+
+        @Override
+        public int partitionCount(String topic) {
+            return Math.max(1, count(topic));
+        }
+    };
     private Tasks attempt;
 
     private record Sent(TopicPartition to, SimpleRecord record) {}
@@ -115,6 +129,15 @@ final class FlowDriver implements AutoCloseable {
         return partitionCounts.getOrDefault(topic, 0);
     }
 
+    /** As on a node, tasks are told only of the topics that the job reads or owns. */
+    private int readOrInternalCount(String topic) {
+        return flow.parts().stream()
+                        .anyMatch(part -> part.sources().contains(topic)
+                                || part.changelogs().contains(topic))
+                ? count(topic)
+                : 0;
+    }
+
     private void start() {
         flow = flow.among(flow.pattern()
                 .map(pattern ->
@@ -129,7 +152,7 @@ final class FlowDriver implements AutoCloseable {
         attempt = flow.begin(this::count);
         for (int part = 0; part < layout.tasks().size(); part++) {
             for (int partition = 0; partition < layout.tasks().get(part); partition++) {
-                Task task = attempt.make(part, partition, this::count, this::send);
+                Task task = attempt.make(part, partition, this::readOrInternalCount, output);
                 task.prepare();
                 for (String changelog : task.changelogs()) {
                     TopicPartition from = new TopicPartition(changelog, partition);
@@ -279,11 +302,27 @@ final class FlowDriver implements AutoCloseable {
                 .toList();
     }
 
+    Set<String> writtenTopics() {
+        return topics.keySet().stream()
+                .filter(partition -> !log(partition).isEmpty())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+    }
+
+    List<SimpleRecord> read(String topic, int partition) {
+        return List.copyOf(log(new TopicPartition(topic, partition)));
+    }
+
     Optional<String> query(String store, String key) {
         return tasks.stream()
                 .map(task -> task.ask(store, key))
                 .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    /** Returns the messages of tasks that failed to close, which a worker would log. */
+    List<String> closeFailures() {
+        return List.copyOf(closeFailures);
     }
 
     long dropped() {
@@ -292,7 +331,13 @@ final class FlowDriver implements AutoCloseable {
 
     @Override
     public void close() {
-        tasks.forEach(Task::close);
+        for (Task task : tasks) {
+            try {
+                task.close();
+            } catch (Failure e) {
+                closeFailures.add(e.getMessage());
+            }
+        }
         tasks.clear();
         attempt.close();
     }

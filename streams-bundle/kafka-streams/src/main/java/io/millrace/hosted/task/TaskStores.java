@@ -1,6 +1,7 @@
 package io.millrace.hosted.task;
 
 import io.millrace.hosted.store.HeapStore;
+import io.millrace.hosted.store.JoinBufferRestorer;
 import io.millrace.hosted.store.StoreLayers;
 import io.millrace.hosted.store.StoreLayers.HeapLayer;
 import io.millrace.streams.flow.Output;
@@ -31,6 +32,7 @@ import org.apache.kafka.streams.processor.internals.StateRestoreCallbackAdapter;
 import org.apache.kafka.streams.processor.internals.Task.TaskType;
 import org.apache.kafka.streams.state.internals.CachedStateStore;
 import org.apache.kafka.streams.state.internals.RecordConverter;
+import org.apache.kafka.streams.state.internals.RocksDBTimeOrderedKeyValueBuffer;
 import org.apache.kafka.streams.state.internals.TimeOrderedKeyValueBuffer;
 
 /** The state manager of a task. It opens the task's stores and restores them from their changelogs. */
@@ -60,7 +62,6 @@ final class TaskStores implements StateManager {
     private final Map<String, StateStore> stores = new LinkedHashMap<>();
     private final List<HeapStore> heapStores = new ArrayList<>();
     private long reservedBytes;
-    private final Map<String, StateStore> global = new HashMap<>();
     /** By changelog topic. */
     private final Map<String, Restorer> restorers = new HashMap<>();
 
@@ -74,7 +75,6 @@ final class TaskStores implements StateManager {
         this.heap = heap;
         this.topology = topology;
         this.output = output;
-        topology.globalStateStores().forEach(store -> global.put(store.name(), store));
     }
 
     /**
@@ -84,17 +84,15 @@ final class TaskStores implements StateManager {
      */
     void open(TaskContext context, boolean cachingEnabled) {
         for (StateStore store : topology.stateStores()) {
-            if (!global.containsKey(store.name())) {
-                Optional<HeapLayer> onHeap = heap.hasRoom() ? StoreLayers.onHeap(store) : Optional.empty();
-                onHeap.map(HeapLayer::bytes).ifPresent(bytes -> {
-                    heapStores.add(bytes);
-                    if (!cachingEnabled) {
-                        bytes.enableImmediateForwarding();
-                    }
-                });
-                StateStore active = onHeap.map(HeapLayer::typed).orElse(store);
-                active.init(context, active);
-            }
+            Optional<HeapLayer> onHeap = heap.hasRoom() ? StoreLayers.onHeap(store) : Optional.empty();
+            onHeap.map(HeapLayer::bytes).ifPresent(bytes -> {
+                heapStores.add(bytes);
+                if (!cachingEnabled) {
+                    bytes.enableImmediateForwarding();
+                }
+            });
+            StateStore active = onHeap.map(HeapLayer::typed).orElse(store);
+            active.init(context, active);
         }
     }
 
@@ -104,6 +102,10 @@ final class TaskStores implements StateManager {
     }
 
     void restore(String changelog, Record record) {
+        if (!record.hasKey()) {
+            // A table's source topic may serve as its changelog, and the table dropped this record.
+            return;
+        }
         Restorer restorer = restorers.get(changelog);
         byte[] key = Utils.toNullableArray(record.key());
         byte[] value = Utils.toNullableArray(record.value());
@@ -178,10 +180,11 @@ final class TaskStores implements StateManager {
         }
         String changelog = changelogFor(store.name());
         if (changelog != null) {
-            restorers.put(
-                    changelog,
-                    new Restorer(
-                            StateRestoreCallbackAdapter.adapt(callback), Nodes.converter(store), new ArrayList<>()));
+            RecordBatchingStateRestoreCallback batches = StateRestoreCallbackAdapter.adapt(callback);
+            if (store instanceof RocksDBTimeOrderedKeyValueBuffer<?, ?> buffer) {
+                batches = new JoinBufferRestorer(buffer, batches);
+            }
+            restorers.put(changelog, new Restorer(batches, Nodes.converter(store), new ArrayList<>()));
         }
     }
 
@@ -192,7 +195,8 @@ final class TaskStores implements StateManager {
 
     @Override
     public StateStore globalStore(String name) {
-        return global.get(name);
+        // Topologies with global stores run on Kafka Streams.
+        return null;
     }
 
     @Override
@@ -224,6 +228,7 @@ final class TaskStores implements StateManager {
     public void close() {
         heap.release(reservedBytes);
         reservedBytes = 0;
-        stores.values().forEach(StateStore::close);
+        Cleanup.runAll(
+                stores.values().stream().<Runnable>map(store -> store::close).toList());
     }
 }

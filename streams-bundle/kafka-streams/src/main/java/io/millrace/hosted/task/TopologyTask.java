@@ -2,6 +2,7 @@ package io.millrace.hosted.task;
 
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.Output;
+import io.millrace.streams.flow.RecordException;
 import io.millrace.streams.flow.Task;
 import java.io.File;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     private final TaskContext context;
     private final Metric dropped;
     private final List<TopicInput> inputs = new ArrayList<>();
-    private boolean open;
+    private final List<ProcessorNode<?, ?, ?, ?>> initializedNodes = new ArrayList<>();
     private long processed;
     /** Read by the workers of other tasks. */
     private volatile boolean readFromStart;
@@ -160,11 +161,11 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
             }
         }
         context.setProcessorMetadata(restored);
-        open = true;
         for (ProcessorNode<?, ?, ?, ?> node : topology.processors()) {
             enter(node, new ProcessorRecordContext(scheduler.now(), -1, -1, null, new RecordHeaders()));
             try {
                 init(node);
+                initializedNodes.add(node);
             } finally {
                 leave();
             }
@@ -271,7 +272,14 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public void flush() {
-        stores.flush();
+        try {
+            stores.flush();
+        } catch (FailedProcessingException e) {
+            throw new RecordException(
+                    "processor " + e.failedProcessorNodeName() + ", while flushing the record cache: "
+                            + Failure.line(e.getCause()),
+                    e.getCause());
+        }
     }
 
     /** Also checks whether this commit covers all input that existed when the task started. */
@@ -315,23 +323,25 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public Optional<String> ask(String store, String key) {
-        StateStore queried = stores.globalStore(store) != null ? stores.globalStore(store) : stores.store(store);
+        StateStore queried = stores.store(store);
         return queried == null ? Optional.empty() : StoreQueryResult.of(queried, key);
     }
 
     @Override
     public void close() {
-        if (open) {
-            open = false;
-            for (ProcessorNode<?, ?, ?, ?> node : topology.processors()) {
-                context.setCurrentNode(node);
-                try {
-                    node.close();
-                } finally {
-                    leave();
-                }
-            }
+        List<Runnable> steps = new ArrayList<>();
+        initializedNodes.forEach(node -> steps.add(() -> close(node)));
+        initializedNodes.clear();
+        steps.add(stores::close);
+        Cleanup.runAll(steps);
+    }
+
+    private void close(ProcessorNode<?, ?, ?, ?> node) {
+        context.setCurrentNode(node);
+        try {
+            node.close();
+        } finally {
+            leave();
         }
-        stores.close();
     }
 }
