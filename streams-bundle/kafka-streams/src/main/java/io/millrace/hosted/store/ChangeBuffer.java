@@ -31,6 +31,8 @@ final class ChangeBuffer {
         long timestamp(byte[] value, long updateTimestamp);
     }
 
+    static final int REPORT_BYTES = 1024 * 1024;
+
     private static final Position EMPTY_POSITION = Position.emptyPosition();
     private static final RecordHeaders NO_HEADERS = new RecordHeaders();
 
@@ -44,6 +46,8 @@ final class ChangeBuffer {
     private final List<PendingChange> unlogged = new ArrayList<>();
     private InternalProcessorContext<?, ?> context;
     private Consumer<PendingChange> onDelete;
+    private Runnable growthListener = () -> {};
+    private long unreportedBytes;
     private boolean logged = true;
     private boolean forwardImmediately;
     private CacheFlushListener<byte[], byte[]> listener;
@@ -73,6 +77,10 @@ final class ChangeBuffer {
     /** Disables the changelog. The store has none, or its source topic serves as the changelog. */
     void disableLogging() {
         logged = false;
+    }
+
+    void onGrowth(Runnable callback) {
+        growthListener = callback;
     }
 
     boolean setFlushListener(CacheFlushListener<byte[], byte[]> flushListener, boolean withOldValues) {
@@ -113,6 +121,11 @@ final class ChangeBuffer {
             tail = change;
         }
         entry.value = value;
+        unreportedBytes += StoreEntry.heapBytes(key.get().length, value);
+        if (unreportedBytes >= REPORT_BYTES) {
+            unreportedBytes = 0;
+            growthListener.run();
+        }
         if (forwardImmediately) {
             forward();
         }

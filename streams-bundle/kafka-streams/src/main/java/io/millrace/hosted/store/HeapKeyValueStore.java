@@ -211,6 +211,11 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     }
 
     @Override
+    public void onGrowth(Runnable listener) {
+        changes.onGrowth(listener);
+    }
+
+    @Override
     public long entries() {
         return entriesByKey.size();
     }

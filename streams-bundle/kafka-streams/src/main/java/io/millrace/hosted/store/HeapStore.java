@@ -14,6 +14,9 @@ public interface HeapStore extends StateStore {
     /** Disables the changelog. Call it before the first update if the store has none or is fed from it. */
     void disableLogging();
 
+    /** Sets the listener that is called after every {@value ChangeBuffer#REPORT_BYTES} bytes of updates. It may throw. */
+    void onGrowth(Runnable listener);
+
     long entries();
 
     /** Returns the estimated heap usage in bytes. */

@@ -112,6 +112,11 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
     }
 
     @Override
+    public final void onGrowth(Runnable listener) {
+        changes.onGrowth(listener);
+    }
+
+    @Override
     public final long entries() {
         return segments.size();
     }

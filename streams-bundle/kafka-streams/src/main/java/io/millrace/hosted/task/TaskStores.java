@@ -4,6 +4,7 @@ import io.millrace.hosted.store.HeapStore;
 import io.millrace.hosted.store.JoinBufferRestorer;
 import io.millrace.hosted.store.StoreLayers;
 import io.millrace.hosted.store.StoreLayers.HeapLayer;
+import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Output;
 import java.io.File;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.errors.internals.FailedProcessingException;
 import org.apache.kafka.streams.processor.CommitCallback;
 import org.apache.kafka.streams.processor.StateRestoreCallback;
 import org.apache.kafka.streams.processor.StateStore;
@@ -62,6 +64,8 @@ final class TaskStores implements StateManager {
     private final Map<String, StateStore> stores = new LinkedHashMap<>();
     private final List<HeapStore> heapStores = new ArrayList<>();
     private long reservedBytes;
+    /** Null until the heap budget interrupts an update. The task must not commit afterwards. */
+    private AnotherLifeException overBudget;
     /** By changelog topic. */
     private final Map<String, Restorer> restorers = new HashMap<>();
 
@@ -87,6 +91,7 @@ final class TaskStores implements StateManager {
             Optional<HeapLayer> onHeap = heap.hasRoom() ? StoreLayers.onHeap(store) : Optional.empty();
             onHeap.map(HeapLayer::bytes).ifPresent(bytes -> {
                 heapStores.add(bytes);
+                bytes.onGrowth(this::checkGrowth);
                 if (!cachingEnabled) {
                     bytes.enableImmediateForwarding();
                 }
@@ -153,8 +158,28 @@ final class TaskStores implements StateManager {
         for (HeapStore store : heapStores) {
             bytes += store.bytes();
         }
-        heap.reserve(bytes - reservedBytes);
+        long growth = bytes - reservedBytes;
+        // The bytes stay reserved until the task closes, even if they exceed the budget.
         reservedBytes = bytes;
+        heap.reserve(growth);
+    }
+
+    /** Interrupts the program's code when the state outgrows the budget, because one record may add any amount. */
+    private void checkGrowth() {
+        try {
+            updateHeapUsage();
+        } catch (AnotherLifeException e) {
+            overBudget = e;
+            // This type bypasses the processing exception handler.
+            throw new FailedProcessingException(e.getMessage(), e);
+        }
+    }
+
+    /** Requests a restart if an update was interrupted, whether or not the program caught the exception. */
+    void requireWithinBudget() {
+        if (overBudget != null) {
+            throw overBudget;
+        }
     }
 
     long entries() {

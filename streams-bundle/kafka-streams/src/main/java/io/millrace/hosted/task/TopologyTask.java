@@ -144,7 +144,11 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public void begin(Map<TopicPartition, String> metadata) {
-        runWrapped(() -> open(metadata));
+        try {
+            runWrapped(() -> open(metadata));
+        } finally {
+            stores.requireWithinBudget();
+        }
     }
 
     private void open(Map<TopicPartition, String> metadata) {
@@ -192,6 +196,14 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     /** Processes records in timestamp order. Stops when an input has no buffered record but is not caught up. */
     @Override
     public int process(int max) {
+        try {
+            return processRecords(max);
+        } finally {
+            stores.requireWithinBudget();
+        }
+    }
+
+    private int processRecords(int max) {
         int done = 0;
         while (done < max) {
             TopicInput input = nextInput();
@@ -255,7 +267,11 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     @Override
     public boolean tick(long now) {
         scheduler.now(now);
-        return scheduler.punctuateWallClockTime(this);
+        try {
+            return scheduler.punctuateWallClockTime(this);
+        } finally {
+            stores.requireWithinBudget();
+        }
     }
 
     @Override
@@ -279,6 +295,8 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
                     "processor " + e.failedProcessorNodeName() + ", while flushing the record cache: "
                             + Failure.line(e.getCause()),
                     e.getCause());
+        } finally {
+            stores.requireWithinBudget();
         }
     }
 
