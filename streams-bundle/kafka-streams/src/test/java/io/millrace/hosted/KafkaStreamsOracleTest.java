@@ -38,6 +38,8 @@ class KafkaStreamsOracleTest {
     private static final Map<String, String> CONFIG = Map.of(
             "default.key.serde",
             Serdes.StringSerde.class.getName(),
+            "processing.exception.handler",
+            RandomProgram.SkipPlannedFailures.class.getName(),
             "default.value.serde",
             Serdes.StringSerde.class.getName(),
             InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_OUTER_JOIN_SPURIOUS_RESULTS_FIX,

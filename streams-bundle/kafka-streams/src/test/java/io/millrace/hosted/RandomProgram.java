@@ -3,7 +3,10 @@ package io.millrace.hosted;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -13,6 +16,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.errors.ErrorHandlerContext;
+import org.apache.kafka.streams.errors.ProcessingExceptionHandler;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.kstream.Grouped;
@@ -40,6 +45,8 @@ final class RandomProgram implements Supplier<Topology> {
 
     static final List<String> INPUTS = List.of("a", "b", "t", "u");
     private static final Serde<String> STRING = Serdes.String();
+
+    private static final String PLANNED_FAILURE = "planned failure";
 
     private final long seed;
     private final StringBuilder description = new StringBuilder();
@@ -124,7 +131,7 @@ final class RandomProgram implements Supplier<Topology> {
 
     private void streamStep() {
         KStream<String, String> stream = stream();
-        switch (choose("stream", 15)) {
+        switch (choose("stream", 18)) {
             case 0 -> streams.add(stream.filter((_, value) -> value != null && value.length() % 3 != 0));
             case 1 -> streams.add(stream.mapValues(value -> value + "'"));
             case 2 ->
@@ -142,8 +149,22 @@ final class RandomProgram implements Supplier<Topology> {
             case 11 -> join(stream, stream());
             case 12 -> tables.add(stream.toTable(materialized()));
             case 13 -> streams.add(stream.repartition(Repartitioned.with(STRING, STRING)));
-            default -> streams.add(stream.process(HeaderAdder::new));
+            case 14 -> streams.add(stream.process(HeaderAdder::new));
+            case 15 -> streams.add(stream.mapValues(RandomProgram::failSometimes));
+            case 16 ->
+                streams.add(stream.repartition(Repartitioned.with(STRING, STRING)
+                        .withStreamPartitioner((_, _, value, count) ->
+                                Optional.of(value != null && value.endsWith("3") ? Set.of() : Set.of(count - 1)))));
+            default -> streams.add(stream.process(Queueing.supplier("queue-" + streams.size(), random.nextBoolean())));
         }
+    }
+
+    /** The processing exception handler skips the records that fail. */
+    private static String failSometimes(String value) {
+        if (value != null && value.hashCode() % 7 == 0) {
+            throw new IllegalArgumentException(PLANNED_FAILURE);
+        }
+        return value;
     }
 
     /** Truncates a string so that values do not grow without bound. */
@@ -243,6 +264,20 @@ final class RandomProgram implements Supplier<Topology> {
     @Override
     public String toString() {
         return "seed " + seed + (hasPattern() ? ", a pattern: " : ": ") + description;
+    }
+
+    /** Skips the records that the program rejects on purpose, and fails on any other error. */
+    public static final class SkipPlannedFailures implements ProcessingExceptionHandler {
+
+        @Override
+        public void configure(Map<String, ?> config) {
+            // It has no settings.
+        }
+
+        @Override
+        public Response handleError(ErrorHandlerContext context, Record<?, ?> record, Exception e) {
+            return PLANNED_FAILURE.equals(e.getMessage()) ? Response.resume() : Response.fail();
+        }
     }
 
     /** Adds a header to each record. */
