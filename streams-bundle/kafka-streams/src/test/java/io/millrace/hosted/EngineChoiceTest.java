@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.millrace.api.plugin.PluginException;
+import io.millrace.hosted.rows.Rows;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.AutoOffsetReset;
+import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.errors.LogAndContinueExceptionHandler;
 import org.apache.kafka.streams.kstream.Consumed;
@@ -131,6 +133,32 @@ class EngineChoiceTest {
 
         assertThat(choose(Map.of(), new Comparison("copy", config, COPY)).describe())
                 .isEqualTo("Engine: millrace");
+    }
+
+    record Order(long customerId, long cents) {}
+
+    record Customer(String region) {}
+
+    /** The shape of the tutorial's job. */
+    private static void joinAndAggregateCapturedTables(StreamsBuilder builder) {
+        Rows.table(builder, "orders", Long.class, Order.class)
+                .join(
+                        Rows.table(builder, "customers", Long.class, Customer.class),
+                        Order::customerId,
+                        (order, _) -> order,
+                        Rows.store("joined", Long.class, Order.class))
+                .groupBy((_, order) -> KeyValue.pair(order.customerId(), order.cents()))
+                .reduce(Long::sum, (sum, removed) -> sum - removed, Rows.store("totals", Long.class, Long.class))
+                .filter((_, total) -> total > 0)
+                .toStream()
+                .to("sales");
+    }
+
+    @Test
+    void aJoinAndAggregationOfCapturedTablesRunsOnMillracesEngine() throws Exception {
+        Comparison job = new Comparison("sales", EngineChoiceTest::joinAndAggregateCapturedTables);
+
+        assertThat(choose(Map.of(), job).describe()).isEqualTo("Engine: millrace");
     }
 
     @Test
