@@ -3,6 +3,7 @@ package io.millrace.broker.log;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
@@ -14,6 +15,8 @@ final class ProducerState {
 
     /** A producer may have five requests in flight, so a repeated batch is one of the last five. */
     static final int BATCHES_KEPT = 5;
+    /** The batches of two former leaders: a second failover may follow before the client's requests time out. */
+    private static final int FORMER_BATCHES_KEPT = 2 * BATCHES_KEPT;
     static final long NO_TRANSACTION = -1;
 
     /** One appended batch: sequences and offsets of its first and last record. */
@@ -26,6 +29,13 @@ final class ProducerState {
     private long transactionStart = NO_TRANSACTION;
     private long endedAt = -1;
     private final Deque<Batch> batches = new ArrayDeque<>(BATCHES_KEPT);
+    /**
+     * The last batches that former leaders appended. The limit of five requests is per connection: while they are still
+     * in flight to an unresponsive leader, a client sends any number of later batches to the new one, and only then
+     * retries them. Not part of a snapshot.
+     */
+    private List<Batch> ofFormerLeaders = List.of();
+    private int leaderEpoch = -1;
 
     ProducerState(long producerId, short epoch) {
         this.producerId = producerId;
@@ -46,7 +56,13 @@ final class ProducerState {
         if (batchEpoch != epoch || firstSequence < 0) {
             return null;
         }
-        for (Batch batch : batches) {
+        Batch recent = find(batches, firstSequence, lastSequence);
+        // The next batch in sequence is new, even if the sequence has wrapped around since a leader change.
+        return recent != null || firstSequence == next(lastSequence()) ? recent : find(ofFormerLeaders, firstSequence, lastSequence);
+    }
+
+    private static Batch find(Iterable<Batch> candidates, int firstSequence, int lastSequence) {
+        for (Batch batch : candidates) {
             if (batch.firstSequence == firstSequence && batch.lastSequence == lastSequence) {
                 return batch;
             }
@@ -75,6 +91,18 @@ final class ProducerState {
         }
     }
 
+    /** Call before {@link #appended}, with the batch's partition leader epoch. */
+    void enterLeaderEpoch(int newLeaderEpoch) {
+        if (newLeaderEpoch != leaderEpoch) {
+            leaderEpoch = newLeaderEpoch;
+            if (batches.isEmpty()) {
+                return;
+            }
+            List<Batch> all = Stream.concat(ofFormerLeaders.stream(), batches.stream()).distinct().toList();
+            ofFormerLeaders = List.copyOf(all.subList(Math.max(0, all.size() - FORMER_BATCHES_KEPT), all.size()));
+        }
+    }
+
     void appended(short batchEpoch, Batch batch, boolean transactional) {
         begin(batchEpoch);
         if (batches.size() == BATCHES_KEPT) {
@@ -100,6 +128,7 @@ final class ProducerState {
         if (newEpoch != epoch) {
             epoch = newEpoch;
             batches.clear();
+            ofFormerLeaders = List.of();
         }
     }
 

@@ -158,6 +158,7 @@ final class ProducerStates {
             }
             return marker.controlType() == ControlRecordType.ABORT ? new AbortedTransaction().setProducerId(id).setFirstOffset(start) : null;
         }
+        producer.enterLeaderEpoch(batch.partitionLeaderEpoch());
         producer.appended(batch.producerEpoch(), new ProducerState.Batch(batch.baseSequence(), batch.lastSequence(), batch.baseOffset(),
                 batch.lastOffset(), batch.maxTimestamp()), batch.isTransactional());
         if (batch.isTransactional()) {
