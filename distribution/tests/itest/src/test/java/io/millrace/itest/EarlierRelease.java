@@ -41,10 +41,14 @@ final class EarlierRelease {
                     archive,
                     commit);
             run("tar", "-xf", archive, "-C", sources.toString());
+            // Earlier releases have no switch for the linter, which takes most of their build time.
+            Path pom = sources.resolve("pom.xml");
+            Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
             run(
                     "sh",
                     "-c",
-                    "cd \"$0\" && ./mvnw -q -B -Dquick -DskipLint -pl distribution/assembly -am package",
+                    "cd \"$0\" && ./mvnw -q -B -Dmaven.test.skip -Dassembly.skipAssembly -pl distribution/assembly -am"
+                            + " package",
                     sources.toString());
             Files.createFile(built);
         }
