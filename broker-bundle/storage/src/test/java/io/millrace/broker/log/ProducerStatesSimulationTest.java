@@ -24,6 +24,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 
 /**
@@ -54,11 +55,14 @@ class ProducerStatesSimulationTest {
     private ProducerStates states = new ProducerStates(LogFixture.PARTITION);
     private long end;
     private long now = 1000;
+    private int leaderEpoch;
+    /** The log's size at the last leader change; 0 after a restart, which forgets the former leader's batches. */
+    private int leaderChangedAt;
 
     @RepeatedTest(40)
-    void producersAreAsAReadingOfTheWholeLogSays() {
+    void producersAreAsAReadingOfTheWholeLogSays(RepetitionInfo repetition) {
         long seed = Seed.get();
-        Random random = new Random(seed);
+        Random random = new Random(seed * 1000 + repetition.getCurrentRepetition());
         List<String> trace = new ArrayList<>();
         for (int step = 0; step < STEPS; step++) {
             now += random.nextInt(12);
@@ -66,6 +70,7 @@ class ProducerStatesSimulationTest {
                 case 0 -> expire();
                 case 1 -> restart();
                 case 2, 3, 4 -> mark(random);
+                case 5 -> random.nextInt(4) == 0 ? changeLeader() : append(random);
                 default -> append(random);
             };
             trace.add(what);
@@ -96,7 +101,14 @@ class ProducerStatesSimulationTest {
         ProducerStates restored = new ProducerStates(LogFixture.PARTITION);
         boolean whole = restored.restore(ByteBuffer.wrap(Arrays.copyOf(states.snapshot().array(), states.snapshot().capacity())));
         states = restored;
+        leaderChangedAt = 0;
         return whole ? "restart" : "WRONG restart";
+    }
+
+    private String changeLeader() {
+        leaderEpoch++;
+        leaderChangedAt = log.size();
+        return "leader epoch " + leaderEpoch;
     }
 
     private String mark(Random random) {
@@ -151,12 +163,21 @@ class ProducerStatesSimulationTest {
         }
         SimpleRecord[] records = new SimpleRecord[count];
         Arrays.fill(records, new SimpleRecord(now, new byte[1]));
-        RecordBatch batch = MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V2, end, Compression.NONE, TimestampType.CREATE_TIME, id, (short) epoch, sequence, 0,
+        RecordBatch batch = MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V2, end, Compression.NONE, TimestampType.CREATE_TIME, id, (short) epoch, sequence, leaderEpoch,
                 transactional, records).batches().iterator().next();
         Entry entry = new Entry(id, (short) epoch, sequence, count, end, now, transactional);
         String expected = expected(entry, known, data);
         String what = id + " epoch " + epoch + " sequence " + sequence + "+" + count + (transactional ? " transactional" : "");
         String outcome = outcome(batch, Origin.CLIENT);
+        // An older batch must be recognised if it can have been in flight to the former leader. Any other may be.
+        List<Entry> ofFormerLeader = data.stream().filter(log.subList(0, leaderChangedAt)::contains).toList();
+        for (Entry earlier : data) {
+            boolean wasInFlight = ofFormerLeader.reversed().stream().limit(5).anyMatch(earlier::equals);
+            if (earlier.epoch == epoch && earlier.first == sequence && earlier.count == count
+                    && (wasInFlight || outcome.startsWith("repeats "))) {
+                expected = "repeats " + earlier.offset;
+            }
+        }
         if (!outcome.equals(expected)) {
             return "WRONG " + what + ": " + outcome + ", expected " + expected;
         }
