@@ -22,7 +22,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * Checks that the commands and options mentioned in the docs' prose and in the product's messages exist. Code blocks
- * are run by {@code PagesIT}.
+ * are run by the {@code *PagesIT} classes.
  */
 class MentionedCommandsTest {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that every command does what its documentation page says. {@link PagesIT} covers the other pages. */
+/** Checks that every command does what its documentation page says. The *PagesIT classes cover the other pages. */
 @Timeout(600)
 @Order(3)
 @Tag(Suite.COMPAT)
