@@ -53,7 +53,8 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
                     Type.LIST,
                     "",
                     Importance.MEDIUM,
-                    "Columns whose values are replaced: table.column=null, =redact or =hash.")
+                    "Columns whose values are replaced: table.column=null, =redact or =hash. =keep copies a column"
+                            + " that has the name of a masked one.")
             .define("mask.secret", Type.PASSWORD, "", Importance.MEDIUM, "The HMAC key for columns masked with hash.")
             .define(
                     "on.drop",
@@ -194,12 +195,11 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
                 : config.getPassword("mask.secret").value();
         List<Rules.ColumnRule> rules = new ArrayList<>();
         for (String entry : config.getList("mask.columns")) {
-            if (!entry.matches(".+=(null|redact|hash)")) {
-                throw new ConfigException(
-                        "mask.columns", entry, "write table.column=null, table.column=redact or table.column=hash");
+            if (!entry.matches(".+=(null|redact|hash|keep)")) {
+                throw new ConfigException("mask.columns", entry, "write table.column=null, =redact, =hash or =keep");
             }
-            Mask.Kind kind = Mask.Kind.valueOf(
-                    entry.substring(entry.lastIndexOf('=') + 1).toUpperCase(Locale.ROOT));
+            String mask = entry.substring(entry.lastIndexOf('=') + 1);
+            Mask.Kind kind = mask.equals("keep") ? Mask.Kind.NONE : Mask.Kind.valueOf(mask.toUpperCase(Locale.ROOT));
             if (kind == Mask.Kind.HASH && secret.isEmpty()) {
                 throw new ConfigException(
                         "masking with hash requires mask.secret, because unkeyed hashes can be reversed by guessing;"
@@ -216,6 +216,9 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
         int dot = column.lastIndexOf('.');
         if (dot <= 0 || dot == column.length() - 1) {
             throw new ConfigException(key, column, "name the column as table.column or schema.table.column");
+        }
+        if (column.startsWith("*.") && mask.kind() != Mask.Kind.NONE) {
+            throw new ConfigException(key, column, "name the table; only *.column=keep may use a wildcard");
         }
         return new Rules.ColumnRule(column.substring(0, dot), column.substring(dot + 1), mask);
     }

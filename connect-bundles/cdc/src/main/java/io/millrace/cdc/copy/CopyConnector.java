@@ -74,7 +74,7 @@ public final class CopyConnector extends SourceConnector {
         Map<String, ConfigValue> values = CopyConfig.DEFINITION.validateAll(configs);
         if (values.values().stream().allMatch(value -> value.errorMessages().isEmpty())) {
             try {
-                Preflight.of(CopyConfig.of(configs).settings())
+                Preflight.of(CopyConfig.of(configs).settings(), false)
                         .problems()
                         .forEach(values.get(CopyConfig.SOURCE)::addErrorMessage);
             } catch (ConfigException e) {
@@ -86,10 +86,10 @@ public final class CopyConnector extends SourceConnector {
         return new Config(List.copyOf(values.values()));
     }
 
-    /** Runs the checks of {@link #validate}, and also returns the warnings and the tables. */
+    /** Runs the checks of {@link #validate} for a new copy, and also returns the warnings and the tables. */
     public Map<String, Object> connectorCheck(Map<String, String> configs) {
         try {
-            Preflight found = Preflight.of(CopyConfig.of(configs).settings());
+            Preflight found = Preflight.of(CopyConfig.of(configs).settings(), true);
             return Map.of("problems", found.problems(), "warnings", found.warnings(), "tables", found.tables());
         } finally {
             Drivers.deregister();

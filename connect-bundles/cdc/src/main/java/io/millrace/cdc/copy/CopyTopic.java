@@ -134,8 +134,8 @@ final class CopyTopic implements FrameSource, AutoCloseable {
     }
 
     @Override
-    public boolean hasBuffered() {
-        return records.hasNext();
+    public boolean hasMore() {
+        return records.hasNext() || consumer.currentLag(partition).orElse(0) > 0;
     }
 
     @Override

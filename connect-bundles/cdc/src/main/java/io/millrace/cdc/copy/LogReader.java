@@ -2,6 +2,7 @@ package io.millrace.cdc.copy;
 
 import io.millrace.cdc.copy.database.ChangeLog;
 import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.ReplacedLogException;
 import io.millrace.cdc.copy.database.Source;
 import io.millrace.cdc.copy.log.Fragments;
 import io.millrace.cdc.copy.log.FrameBuilder;
@@ -37,6 +38,8 @@ final class LogReader implements CopyTask.Role {
     private volatile long epoch;
     private String server = "";
     private long position;
+    private long logId;
+    private boolean replaced;
     private long sequence;
     private boolean finished;
     private long acknowledged;
@@ -52,6 +55,7 @@ final class LogReader implements CopyTask.Role {
             server = (String) offset.get("server");
             epoch = ((Number) offset.get("epoch")).longValue();
             position = ((Number) offset.get("position")).longValue();
+            logId = ((Number) offset.getOrDefault("log", 0L)).longValue();
             sequence = ((Number) offset.get("sequence")).longValue();
             finished = (Boolean) offset.get("finished");
             committed.set(position);
@@ -80,23 +84,32 @@ final class LogReader implements CopyTask.Role {
         // The runtime backs off after an empty poll that returns immediately.
         long start = System.nanoTime();
         do {
-            log.read(frame);
+            read();
         } while (!frame.isFull()
                 && (frame.inTransaction() || !frame.hasChanges())
                 && System.nanoTime() - start < PROGRESS_NANOS / 4);
         long silent = System.nanoTime() - sentNanos;
         boolean due = frame.isFull()
                 || (!frame.inTransaction() && frame.hasChanges())
-                || (frame.reached() > position && silent > PROGRESS_NANOS)
+                || ((frame.reached() > position || log.id() != logId) && silent > PROGRESS_NANOS)
                 || silent > HEARTBEAT_NANOS;
         return due ? send() : null;
+    }
+
+    private void read() throws SQLException, InterruptedException {
+        try {
+            log.read(frame);
+        } catch (ReplacedLogException e) {
+            replaced = true;
+            throw e;
+        }
     }
 
     private void connect() throws SQLException {
         CopyTopic.create(config);
         Source source = config.settings().source().openSource(config.settings().id(), connections);
         String identity = source.identity();
-        if (!identity.equals(server) || !source.canResume(position)) {
+        if (!identity.equals(server) || replaced || !source.canResume(position)) {
             if (!server.isEmpty()) {
                 LOG.warn(
                         "copy {}: {}; taking a new snapshot of all tables",
@@ -107,12 +120,14 @@ final class LogReader implements CopyTask.Role {
             }
             position = source.startLog();
             server = identity;
+            logId = 0;
+            replaced = false;
             epoch = new SecureRandom().nextLong();
             committed.set(0);
         }
         acknowledged = 0;
         frame = new FrameBuilder(position);
-        log = source.readLog(position, config.settings().rules());
+        log = source.readLog(position, logId, config.settings().rules());
     }
 
     private List<SourceRecord> finish() throws SQLException {
@@ -127,11 +142,23 @@ final class LogReader implements CopyTask.Role {
     }
 
     private List<SourceRecord> send() {
+        logId = log == null ? logId : log.id();
         position = frame.reached();
         sentNanos = System.nanoTime();
         List<byte[]> fragments = Fragments.split(frame.take(epoch, ++sequence));
         Map<String, Object> offset = Map.of(
-                "server", server, "epoch", epoch, "position", position, "sequence", sequence, "finished", finished);
+                "server",
+                server,
+                "epoch",
+                epoch,
+                "position",
+                position,
+                "log",
+                logId,
+                "sequence",
+                sequence,
+                "finished",
+                finished);
         List<SourceRecord> records = new ArrayList<>();
         for (byte[] fragment : fragments) {
             records.add(new SourceRecord(PARTITION, offset, config.topic(), 0, Schema.BYTES_SCHEMA, fragment));

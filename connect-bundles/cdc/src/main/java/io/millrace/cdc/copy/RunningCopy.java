@@ -7,6 +7,7 @@ import io.millrace.cdc.copy.apply.StateStore;
 import io.millrace.cdc.copy.apply.Verification;
 import io.millrace.cdc.copy.database.Sql;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,9 +28,11 @@ import org.osgi.framework.ServiceRegistration;
 /** The state that a copy's two tasks share in this process, and that its status reports. Thread-safe. */
 final class RunningCopy implements HealthCheck {
 
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Map<String, RunningCopy> RUNNING = new HashMap<>();
 
     private final String name;
+    private final long startedNanos = System.nanoTime();
     private final Map<String, String> taskErrors = new ConcurrentHashMap<>();
     private final CountDownLatch logRemoved = new CountDownLatch(1);
     private volatile Applier applier;
@@ -141,9 +144,7 @@ final class RunningCopy implements HealthCheck {
         Applier current = applier;
         List<String> problems = new ArrayList<>(taskErrors.values());
         Map<String, Object> status = new LinkedHashMap<>();
-        if (current != null) {
-            problems.addAll(current.problems());
-        }
+        problems.addAll(problems(current));
         status.put(
                 "state",
                 !problems.isEmpty()
@@ -168,11 +169,21 @@ final class RunningCopy implements HealthCheck {
         return status;
     }
 
+    private List<String> problems(Applier current) {
+        if (current != null) {
+            return current.problems();
+        }
+        return taskErrors.isEmpty() && System.nanoTime() - startedNanos > START_TIMEOUT.toNanos()
+                ? List.of("the copy has not started within " + START_TIMEOUT.toSeconds()
+                        + " s; check the target for locks on the copy's state tables")
+                : List.of();
+    }
+
     /** The runtime reports the tasks' own errors. */
     @Override
     public List<Finding> findings() {
         Applier current = applier;
-        List<String> problems = new ArrayList<>(current == null ? List.of() : current.problems());
+        List<String> problems = new ArrayList<>(problems(current));
         if (current != null && current.incompleteTables() > 0) {
             problems.add(current.incompleteTables()
                     + " table(s) failed or have rejected rows; see millrace copy status " + name);

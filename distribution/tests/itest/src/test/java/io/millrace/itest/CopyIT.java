@@ -3,85 +3,37 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Database copies between real servers. Expected contents come from the servers' own queries. */
 @Tag(Suite.FAULTS)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class CopyIT {
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    private final Map<String, MySqlServer> servers = new HashMap<>();
-    private Path directory;
-    private EmbeddedPostgres postgres;
-    private Millrace node;
-    private int databases;
-    private CopiedDatabase source;
-    private CopiedDatabase target;
+class CopyIT extends CopyFixture {
 
     @BeforeAll
-    void start(@TempDir Path temporary) throws Exception {
-        directory = temporary;
-        postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
-        node = Millrace.start(directory.resolve("data"));
-        Path driver = Path.of(org.mariadb.jdbc.Driver.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        assertThat(Millrace.command(TIMEOUT, "plugin", "install", driver.toString(), "--url", node.url())
-                        .exitCode())
-                .isZero();
+    void start() throws Exception {
+        startNode(Map.of());
     }
 
     @AfterEach
-    void deleteCopies() throws Exception {
-        for (JsonNode copy : node.get("/copies")) {
-            assertThat(node.send("DELETE", "/copies/" + copy.get("name").asText(), null)
-                            .get("warnings"))
-                    .isEmpty();
-        }
-    }
-
-    @AfterAll
-    void stop() throws InterruptedException {
-        node.close();
-        postgres.close();
-        for (MySqlServer server : servers.values()) {
-            server.close();
-        }
+    void delete() throws Exception {
+        deleteCopies();
     }
 
     @ParameterizedTest
@@ -209,7 +161,7 @@ class CopyIT {
                 "CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY)",
                 "CREATE TABLE taken (id int PRIMARY KEY)",
                 "CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)",
-                "CREATE TABLE fine (id serial PRIMARY KEY)");
+                "CREATE TABLE fine (code serial PRIMARY KEY)");
         target.run("CREATE TABLE taken (id int)");
         Result rejected = copy(
                 "create",
@@ -217,7 +169,7 @@ class CopyIT {
                 source.url().replace("@", ":s3cret@"),
                 target.url(),
                 "--mask",
-                "fine.id=redact",
+                "fine.code=redact",
                 "--exclude-tables",
                 "typo");
         assertThat(rejected.exitCode()).isEqualTo(1);
@@ -227,7 +179,7 @@ class CopyIT {
                         "scratch: it is unlogged",
                         "already has a table public.taken",
                         "primary key is deferrable",
-                        "id is part of the key",
+                        "code is part of the key",
                         "no table typo")
                 .doesNotContain("s3cret");
         assertThat(source.rows("SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots"))
@@ -268,15 +220,7 @@ class CopyIT {
         source.run("ALTER TABLE people RENAME card TO pan", "UPDATE people SET id = 3");
         awaitStatus("no stored column card");
         assertThat(target.rows("SELECT * FROM crm.persons")).containsExactly("2" + row);
-        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
-            List<Path> segments = files.filter(
-                            file -> file.toString().matches(".*millrace-copy-" + source.name() + ".*\\.log"))
-                    .toList();
-            assertThat(segments)
-                    .isNotEmpty()
-                    .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                            .doesNotContain("PRIVATE", "for nothing"));
-        }
+        assertTopicLacks("PRIVATE", "for nothing");
     }
 
     @Test
@@ -394,87 +338,5 @@ class CopyIT {
                 .containsExactly("2");
         assertThatThrownBy(() -> target.run("INSERT INTO sale (customer) VALUES (99)"))
                 .hasMessageContaining("foreign key");
-    }
-
-    private void databases(String from, String to) throws Exception {
-        source = database(from);
-        target = database(to);
-    }
-
-    private CopiedDatabase database(String kind) throws Exception {
-        if (!kind.equals(CopiedDatabase.POSTGRESQL) && !servers.containsKey(kind)) {
-            servers.put(
-                    kind, kind.equals("mysql") ? MySqlServer.start(directory) : MySqlServer.startMariaDb(directory));
-        }
-        return CopiedDatabase.create(
-                kind,
-                servers.containsKey(kind) ? servers.get(kind).address() : "127.0.0.1:" + postgres.port(),
-                "db" + databases++);
-    }
-
-    private void create(String... settings) throws Exception {
-        Map<String, String> config = new HashMap<>(Map.of("source", source.url(), "target", target.url()));
-        for (int i = 0; i < settings.length; i += 2) {
-            config.put(settings[i], settings[i + 1]);
-        }
-        node.send("POST", "/copies", JSON.writeValueAsString(Map.of("name", source.name(), "config", config)));
-    }
-
-    private Result copy(String... arguments) throws Exception {
-        return Millrace.command(
-                TIMEOUT,
-                Stream.of(List.of("copy"), List.of(arguments), List.of("--url", node.url()))
-                        .flatMap(List::stream)
-                        .toArray(String[]::new));
-    }
-
-    private JsonNode run(String operation) throws Exception {
-        node.send("POST", "/copies/" + source.name() + "/" + operation, null);
-        await(() -> status().at("/operation/state").asText().matches("done|failed"), true);
-        JsonNode finished = status().get("operation");
-        if (finished.has("error")) {
-            throw new IllegalStateException(finished.get("error").asText());
-        }
-        return finished.get("result");
-    }
-
-    private JsonNode status() {
-        try {
-            return node.get("/copies/" + source.name());
-        } catch (IOException | InterruptedException e) {
-            return JSON.getNodeFactory().textNode(e.toString());
-        }
-    }
-
-    private void awaitEqual() {
-        Map<String, List<String>> expected = source.contents(target);
-        assertThat(expected.values())
-                .noneMatch(rows -> !rows.isEmpty() && rows.getFirst().startsWith(source.name() + ": "));
-        await(() -> target.contents(source), expected);
-    }
-
-    private void awaitRows(String query, String... expected) {
-        await(() -> target.rows(query), List.of(expected));
-    }
-
-    private void awaitStatus(String text) {
-        await(
-                () -> status().toString().contains(text)
-                        && !status().path("healthy").asBoolean(),
-                true);
-    }
-
-    private <T> void await(Supplier<T> actual, T expected) {
-        long deadline = System.nanoTime()
-                + Duration.ofSeconds(Long.getLong("millrace.copy.wait", TIMEOUT.toSeconds()))
-                        .toNanos();
-        while (!actual.get().equals(expected)) {
-            if (System.nanoTime() > deadline) {
-                assertThat(actual.get()).as("%s", status()).isEqualTo(expected);
-            }
-            for (int i = 0; i < 5; i++) {
-                Pause.aMoment();
-            }
-        }
     }
 }

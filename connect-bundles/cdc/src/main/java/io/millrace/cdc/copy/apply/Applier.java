@@ -17,9 +17,11 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +34,17 @@ import org.slf4j.LoggerFactory;
 public final class Applier implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
-    private static final long FLUSH_BYTES = 4 << 20;
+
+    /** The heap for changes that are not written yet. The larger a batch, the more of its rows share a page. */
+    private static final long FLUSH_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 16, 64 << 20);
+
     private static final long COMMIT_NANOS = Duration.ofMillis(500).toNanos();
     private static final long MAINTAIN_NANOS = Duration.ofMillis(200).toNanos();
     /** The interval at which progress is saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration LATE_WRITES_TIMEOUT = Duration.ofSeconds(20);
 
     /** @param settled whether no job is running or needed */
     record View(List<TableStatus> tables, boolean settled, String attachError) {}
@@ -61,8 +67,13 @@ public final class Applier implements AutoCloseable {
     private volatile Phase phase;
     private volatile Cursor committed;
     private volatile View view = new View(List.of(), false, null);
-    private volatile long lastFrameNanos = System.nanoTime();
+    private volatile long progressNanos = System.nanoTime();
     private volatile boolean closed;
+    private final Set<String> writtenAfterStop = ConcurrentHashMap.newKeySet();
+    private volatile long reachedAfterStop;
+
+    /** The gaps in the topic since all tables last received changes. */
+    private volatile int gaps;
 
     private Cursor cursor;
     private Cursor saved;
@@ -98,14 +109,18 @@ public final class Applier implements AutoCloseable {
         if (phase == Phase.COPYING) {
             watchThread.start();
         } else {
+            reachedAfterStop = cursor.reached();
             publish();
         }
     }
 
     /** Handles one frame, or waits briefly for one. */
     public void step() throws SQLException, InterruptedException {
-        if (phase != Phase.COPYING) {
+        if (phase == Phase.FINISHED) {
             Thread.sleep(100);
+            return;
+        } else if (phase == Phase.CUTTING_OVER) {
+            noteLateWrites(topic.next());
             return;
         }
         if (!uncommitted && barrier == null) {
@@ -118,20 +133,41 @@ public final class Applier implements AutoCloseable {
         }
         Frame frame = topic.next();
         if (frame != null) {
-            lastFrameNanos = System.nanoTime();
+            progressNanos = System.nanoTime();
             apply(frame);
         }
         if (phase == Phase.COPYING
                 && cursor.betweenTransactions()
-                && (!topic.hasBuffered() || System.nanoTime() - savedNanos > COMMIT_NANOS)) {
+                && (!topic.hasMore() || System.nanoTime() - savedNanos > COMMIT_NANOS)) {
             commit(false);
         }
+    }
+
+    private void noteLateWrites(Frame frame) {
+        if (frame != null) {
+            for (Change change : frame.changes()) {
+                TableCopy table = tables.get(change.table());
+                if (table != null && table.lacks(change)) {
+                    writtenAfterStop.add(table.name().toString());
+                }
+            }
+            reachedAfterStop = frame.reached();
+        }
+    }
+
+    /** Returns the tables that the source changed between the stop for a cutover and the position. */
+    List<String> writtenAfterStop(long position) throws SQLException, InterruptedException {
+        long start = System.nanoTime();
+        await(() -> reachedAfterStop >= position || System.nanoTime() - start > LATE_WRITES_TIMEOUT.toNanos());
+        return writtenAfterStop.stream().sorted().toList();
     }
 
     private void apply(Frame frame) throws SQLException, InterruptedException {
         Cursor before = cursor.before(frame);
         if (before.generation() != cursor.generation()) {
             restart(before);
+        } else if (view.settled()) {
+            gaps = 0;
         }
         for (Change change : frame.changes()) {
             if (change.position() >= barrierPosition) {
@@ -144,7 +180,10 @@ public final class Applier implements AutoCloseable {
             TableCopy table = tables.get(change.table());
             if (table != null && table.activity == null && table.hasSnapshot(cursor.generation())) {
                 pending.add(table);
-                table.apply(change, target);
+                pendingBytes += 3 * table.apply(change, target);
+                if (pendingBytes > FLUSH_BYTES) {
+                    flush();
+                }
             } else if (change.table().equals(Change.ALL_TABLES)) {
                 tables.values().stream()
                         .filter(each -> each.activity == null)
@@ -152,7 +191,7 @@ public final class Applier implements AutoCloseable {
             }
         }
         cursor = cursor.after(frame, topic.offset());
-        pendingBytes += frame.bytes();
+        pendingBytes += frame.heapBytes();
         if (pendingBytes > FLUSH_BYTES) {
             flush();
         }
@@ -167,6 +206,7 @@ public final class Applier implements AutoCloseable {
                             ? "the topic no longer has changes that the target needs"
                             : "the source's log could not be resumed");
         }
+        gaps = cursor.generation() > 0 && next.epoch() == cursor.epoch() ? gaps + 1 : 0;
         cursor = next;
         for (TableCopy table : tables.values()) {
             table.plannedAt = 0;
@@ -178,11 +218,13 @@ public final class Applier implements AutoCloseable {
             barrierPosition = Long.MAX_VALUE;
         }
         commit(true);
+        publish();
     }
 
     private void flush() throws SQLException {
         for (TableCopy table : pending) {
             table.flush();
+            progressNanos = System.nanoTime();
         }
         pending.clear();
         pendingBytes = 0;
@@ -295,6 +337,8 @@ public final class Applier implements AutoCloseable {
             store.requireOwner(owner);
             store.save(new StateStore.State(Phase.CUTTING_OVER, cursor));
             target.commit();
+            topic.seek(cursor.offset());
+            reachedAfterStop = cursor.reached();
             phase = Phase.CUTTING_OVER;
         }
         barrier = null;
@@ -380,12 +424,17 @@ public final class Applier implements AutoCloseable {
     /** Returns the problems that affect the copy as a whole. */
     public List<String> problems() {
         boolean stalled =
-                lag().compareTo(STALL_TIMEOUT) > 0 && System.nanoTime() - lastFrameNanos > STALL_TIMEOUT.toNanos();
+                lag().compareTo(STALL_TIMEOUT) > 0 && System.nanoTime() - progressNanos > STALL_TIMEOUT.toNanos();
         return phase != Phase.COPYING
                 ? List.of()
                 : Stream.of(
                                 watch.error(),
                                 view.attachError(),
+                                stalledSnapshots(),
+                                gaps > 1
+                                        ? "the topic repeatedly deleted changes before they were applied; raise the"
+                                                + " topic's retention.ms above the duration of the longest snapshot"
+                                        : null,
                                 stalled
                                         ? "no progress for " + lag().toSeconds()
                                                 + " s although the source has changed; check both servers for locks"
@@ -393,6 +442,17 @@ public final class Applier implements AutoCloseable {
                                         : null)
                         .filter(Objects::nonNull)
                         .toList();
+    }
+
+    private String stalledSnapshots() {
+        String names = view.tables().stream()
+                .filter(status -> status.table().isStalled(System.nanoTime(), STALL_TIMEOUT))
+                .map(status -> status.name().toString())
+                .collect(Collectors.joining(", "));
+        return names.isEmpty()
+                ? null
+                : "the snapshot of " + names + " has copied no rows for " + STALL_TIMEOUT.toSeconds()
+                        + " s; check both servers for locks and long transactions";
     }
 
     /** Returns the number of tables that have failed or have rejected rows. */

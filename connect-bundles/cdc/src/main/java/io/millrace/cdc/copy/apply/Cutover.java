@@ -52,7 +52,7 @@ public final class Cutover {
                 Target target = settings.target().openTarget(applier.connections())) {
             // If the user cannot read a sequence, fail now and not after the point of no return.
             source.counters();
-            Snapshot snapshot = Verification.snapshotAt(barrier, source);
+            Snapshot snapshot = Verification.snapshotAt(barrier, source, settings.rules());
             Map<String, Barrier.Table> now = Barrier.await(barrier.reached);
             Map<String, Planner.Choice> choices =
                     new Planner(source.engine(), target.engine(), settings.rules()).choose(snapshot.tables());
@@ -85,14 +85,19 @@ public final class Cutover {
                 && Verification.isCurrent(now.plan(), wanted);
     }
 
-    private List<String> complete() throws SQLException {
+    private List<String> complete() throws SQLException, InterruptedException {
         try (Source source = settings.source().openSource(settings.id(), applier.connections());
                 Target target = settings.target().openTarget(applier.connections())) {
             Map<String, TargetTable> tables = new LinkedHashMap<>();
-            new StateStore(target, settings.id())
-                    .tables()
-                    .forEach(stored -> tables.put(
-                            stored.plan().source().id(), stored.plan().target()));
+            List<String> warnings = new ArrayList<>();
+            for (StateStore.StoredTable stored : new StateStore(target, settings.id()).tables()) {
+                TargetTable table = stored.plan().target();
+                tables.put(stored.plan().source().id(), table);
+                // The plan's own warnings were known at the start. The others are about statements that failed.
+                stored.progress().warnings().stream()
+                        .filter(warning -> !table.warnings().contains(warning))
+                        .forEach(warning -> warnings.add("table " + table.name() + ": " + warning));
+            }
             for (Counter counter : source.counters()) {
                 TargetTable owner = tables.get(counter.tableId());
                 boolean owned = owner != null
@@ -110,13 +115,16 @@ public final class Cutover {
                 }
             }
             target.commit();
-            List<String> warnings = new ArrayList<>();
             for (TargetTable table : tables.values()) {
                 target.undoAll(table.foreignKeys());
                 target.runAll(table.foreignKeys())
                         .forEach(warning -> warnings.add("table " + table.name() + ": " + warning));
                 target.commit();
             }
+            applier.writtenAfterStop(source.position())
+                    .forEach(table -> warnings.add("table " + table
+                            + ": the source changed it after the copy had stopped, and the target"
+                            + " lacks these changes"));
             applier.finish(target);
             return warnings;
         }

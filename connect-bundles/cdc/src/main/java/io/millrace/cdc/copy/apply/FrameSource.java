@@ -8,8 +8,8 @@ public interface FrameSource {
     /** @return null if no frame arrived within a short wait */
     Frame next();
 
-    /** Whether {@link #next} has records buffered. */
-    boolean hasBuffered();
+    /** Whether the topic is known to have more records. */
+    boolean hasMore();
 
     /** Returns the offset after the last returned frame. */
     long offset();

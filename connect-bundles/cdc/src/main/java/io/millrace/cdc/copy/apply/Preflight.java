@@ -7,11 +7,14 @@ import io.millrace.cdc.copy.database.Target;
 import io.millrace.cdc.copy.plan.Planner;
 import io.millrace.cdc.copy.plan.Rules;
 import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TargetTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +26,8 @@ import java.util.stream.Stream;
  */
 public record Preflight(List<String> problems, List<String> warnings, List<Map<String, String>> tables) {
 
-    public static Preflight of(CopySettings settings) {
+    /** @param isNew false if the copy may exist already, so that only its settings change */
+    public static Preflight of(CopySettings settings, boolean isNew) {
         Preflight found = new Preflight(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         String side = "source " + settings.source().displayUrl();
         try (Connections connections = new Connections();
@@ -32,7 +36,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
             side = "target " + settings.target().displayUrl();
             try (Target target = settings.target().openTarget(connections)) {
                 side = "the check failed";
-                found.check(settings, source, target, all);
+                found.check(settings, isNew, source, target, all);
             }
         } catch (SQLException e) {
             found.problems.add(side + ": " + Sql.reason(e));
@@ -40,7 +44,8 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
         return found;
     }
 
-    private void check(CopySettings settings, Source source, Target target, List<SourceTable> all) throws SQLException {
+    private void check(CopySettings settings, boolean isNew, Source source, Target target, List<SourceTable> all)
+            throws SQLException {
         if (source.identity().equals(target.identity())) {
             problems.add("source and target are the same database");
             return;
@@ -55,7 +60,13 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
                         "target",
                         choice.plan().target().name().toString())));
         StateStore store = new StateStore(target, settings.id());
-        if (store.exists()) {
+        if (store.exists() && isNew) {
+            problems.add("the target has the state of a copy with this name; choose another name, or if that copy was"
+                    + " deleted, run DELETE FROM "
+                    + target.stateTable("copies") + " WHERE id = '" + settings.id() + "'");
+            return;
+        } else if (store.exists()) {
+            requireSameTables(store.tables(), all);
             // Only the settings of a running copy are changing. Its status reports problems with tables.
             List<Rules.ColumnRule> rules = settings.rules().columns();
             problems.addAll(new Rules(List.of(), List.of(), Map.of(), rules, false)
@@ -72,6 +83,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
             problems.add("target: the copy cannot create the tables for its state: " + Sql.reason(e));
             return;
         }
+        Set<TableName> written = store.writtenTables();
         for (Planner.Choice choice : choices.values()) {
             String prefix = "table " + choice.table().name() + ": ";
             if (choice.plan() == null) {
@@ -80,7 +92,10 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
             }
             TargetTable table = choice.plan().target();
             try {
-                if (target.exists(table.name()) && !settings.replace()) {
+                if (!written.add(target.canonical(table.name()))) {
+                    problems.add(prefix + "a copy already writes another table to " + table.name()
+                            + "; rename or exclude one of them");
+                } else if (target.exists(table.name()) && !settings.replace()) {
                     problems.add(prefix + "the target already has a table " + table.name()
                             + "; drop it, rename or exclude the table, or set replace=true");
                 }
@@ -92,6 +107,18 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
                 }
                 problems.add(prefix + "the target cannot create it: " + Sql.reason(e));
             }
+        }
+    }
+
+    /** With another database as its source, the copy would take all its tables for dropped. */
+    private void requireSameTables(List<StateStore.StoredTable> copied, List<SourceTable> all) {
+        Set<TableName> names = all.stream().map(SourceTable::name).collect(Collectors.toSet());
+        if (!copied.isEmpty()
+                && copied.stream()
+                        .noneMatch(table -> names.contains(table.plan().source().name()))) {
+            problems.add(
+                    "the source has none of the tables that this copy has copied; correct source, or delete the copy"
+                            + " and create a new one");
         }
     }
 }

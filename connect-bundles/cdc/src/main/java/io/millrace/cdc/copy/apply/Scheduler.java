@@ -144,7 +144,10 @@ final class Scheduler implements AutoCloseable {
                         table.choice = new Planner.Choice(stored.plan().source(), stored.plan(), null);
                         table.plannedAt = stored.progress().position();
                     },
-                    () -> table.plannedAt = next);
+                    () -> {
+                        table.plannedAt = next;
+                        table.postponeSnapshot();
+                    });
         });
     }
 

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TablePlan;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A copy's state in two tables of the target, so that it commits together with the rows. */
 public final class StateStore {
@@ -95,6 +98,20 @@ public final class StateStore {
                         tableId)
                 .stream()
                 .findFirst();
+    }
+
+    /** Returns the canonical names of the tables that any copy into this database still writes. */
+    Set<TableName> writtenTables() throws SQLException {
+        Set<TableName> written = new HashSet<>();
+        if (target.exists(target.stateTable("copies"))) {
+            sql.each("SELECT c.state, t.plan FROM " + copies + " c JOIN " + tables + " t ON t.copy_id = c.id", row -> {
+                if (read(row.getString(1), State.class).phase() != Phase.FINISHED) {
+                    written.add(target.canonical(
+                            read(row.getString(2), TablePlan.class).target().name()));
+                }
+            });
+        }
+        return written;
     }
 
     void save(TablePlan plan, TableProgress progress) throws SQLException {

@@ -25,6 +25,7 @@ final class TableCopy {
     private static final Logger LOG = LoggerFactory.getLogger(TableCopy.class);
     private static final long MIN_RETRY_MS = 2_000;
     private static final long MAX_RETRY_MS = 300_000;
+    private static final int MAX_POSTPONED = 10;
 
     final String id;
     final AtomicLong copiedRows = new AtomicLong();
@@ -56,6 +57,8 @@ final class TableCopy {
     private List<String> warnings = List.of();
     private RowMapper mapper;
     private TableBatch batch;
+    private volatile long progressNanos;
+    private int postponed;
     private long retryMs;
     private long retryAtNanos;
 
@@ -65,6 +68,7 @@ final class TableCopy {
 
     void adopt(TablePlan adopted, TableProgress progress, Rules rules) {
         plan = adopted;
+        postponed = 0;
         generation = progress.generation();
         position = progress.position();
         index = progress.index();
@@ -89,9 +93,15 @@ final class TableCopy {
         return generation == currentGeneration && generation > 0;
     }
 
-    void apply(Change change, Target target) throws SQLException {
-        if (change.position() < position || (change.position() == position && change.index() < index)) {
-            return;
+    /** Whether the target's table does not have the change yet. */
+    boolean lacks(Change change) {
+        return change.position() > position || (change.position() == position && change.index() >= index);
+    }
+
+    /** @return the size of the values that it holds until the next flush, in addition to the change's own */
+    long apply(Change change, Target target) throws SQLException {
+        if (!lacks(change)) {
+            return 0;
         }
         position = change.position();
         index = change.index() + 1;
@@ -109,11 +119,12 @@ final class TableCopy {
                 requestSnapshot();
             } else {
                 batch = batch == null ? new TableBatch(target, plan.target(), mapper, rejections) : batch;
-                batch.add(change);
+                return batch.add(change);
             }
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             failUnlessTransient(e);
         }
+        return 0;
     }
 
     /** Handles a snapshot request for all tables. */
@@ -131,8 +142,14 @@ final class TableCopy {
                 requestSnapshot();
             } else if (pending != null) {
                 rows += pending.flush();
+                if (pending.hasDiverged()) {
+                    LOG.warn(
+                            "the target lacks a row of table {} that the source changed; taking a new snapshot",
+                            name());
+                    requestSnapshot();
+                }
             }
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             failUnlessTransient(e);
         }
     }
@@ -144,9 +161,9 @@ final class TableCopy {
         progressChanged = true;
     }
 
-    private void failUnlessTransient(SQLException e) throws SQLException {
-        if (Sql.isTransient(e)) {
-            throw e;
+    private void failUnlessTransient(Exception e) throws SQLException {
+        if (e instanceof SQLException failure && Sql.isTransient(failure)) {
+            throw failure;
         }
         fail(Sql.reason(e));
     }
@@ -160,6 +177,24 @@ final class TableCopy {
         requestSnapshot();
         retryMs = Math.clamp(2 * retryMs, MIN_RETRY_MS, MAX_RETRY_MS);
         retryAtNanos = System.nanoTime() + Duration.ofMillis(retryMs).toNanos();
+    }
+
+    /** Counts a snapshot that had to be abandoned because the table changed. Too many in a row are a failure. */
+    void postponeSnapshot() {
+        if (++postponed >= MAX_POSTPONED) {
+            fail("its snapshot could not start " + MAX_POSTPONED
+                    + " times in a row, because the table was altered, truncated or not published");
+        }
+    }
+
+    /** Records that the running job is alive. Thread-safe. */
+    void progressed(long nowNanos) {
+        progressNanos = nowNanos;
+    }
+
+    /** Whether its snapshot has copied no rows for this long. Thread-safe. */
+    boolean isStalled(long nowNanos, Duration timeout) {
+        return activity == TableStatus.State.SNAPSHOT && nowNanos - progressNanos > timeout.toNanos();
     }
 
     void clearError() {

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +35,7 @@ final class TableJobs {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableJobs.class);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(60);
     private static final int CHUNK_BYTES = 8 << 20;
 
     private final CopySettings settings;
@@ -53,12 +53,13 @@ final class TableJobs {
     /** @return empty if the table changed in the meantime, so that the job has to be planned again */
     Optional<StoredTable> snapshot(TableCopy table, SourceTable seen) throws SQLException, UnsupportedTableException {
         table.copiedRows.set(0);
+        table.progressed(System.nanoTime());
         table.activity = TableStatus.State.SNAPSHOT;
         try (Source source = settings.source().openSource(settings.id(), connections);
                 Target target = settings.target().openTarget(connections)) {
             source.publish(table.id, true);
             Cursor resume = committed.get();
-            Snapshot snapshot = source.snapshot(seen.name(), SNAPSHOT_TIMEOUT);
+            Snapshot snapshot = source.snapshot(seen.name()::equals, SNAPSHOT_TIMEOUT);
             // MariaDB sends a transaction to replicas a moment before snapshots see it.
             Optional<SourceTable> locked =
                     snapshot.position() > resume.lastChange() ? snapshot.lock(seen) : Optional.empty();
@@ -71,14 +72,14 @@ final class TableJobs {
                     && plan.source().storage().publication() == 0) {
                 return Optional.empty();
             }
-            StateStore store = new StateStore(target, settings.id());
+            StateStore store = reserve(target, plan);
             Optional<StoredTable> stored = store.table(table.id);
             table.resets.incrementAndGet();
             List<String> warnings = new ArrayList<>(plan.target().warnings());
-            warnings.addAll(empty(target, store, stored.map(StoredTable::plan).orElse(null), plan));
+            warnings.addAll(empty(target, store, stored.orElse(null), plan));
             Rejections rejections = new Rejections(0, null);
             if (plan.source().hasRows()) {
-                copyRows(snapshot, target, plan, rejections, table.copiedRows);
+                copyRows(snapshot, target, plan, rejections, table);
             }
             source.close();
             table.activity = TableStatus.State.INDEXING;
@@ -97,18 +98,38 @@ final class TableJobs {
         }
     }
 
-    private List<String> empty(Target target, StateStore store, TablePlan previous, TablePlan plan)
+    /** Fences the job before its first DDL statement, which commits implicitly on MariaDB and MySQL. */
+    private StateStore reserve(Target target, TablePlan plan) throws SQLException {
+        StateStore store = new StateStore(target, settings.id());
+        target.limitLockWaits(LOCK_TIMEOUT);
+        target.reserve(plan.target().name());
+        store.requireOwner(owner);
+        target.commit();
+        return store;
+    }
+
+    private void prepare(Target target, StateStore store, TablePlan plan) throws SQLException {
+        target.prepare(plan.target());
+        store.requireOwner(owner);
+        target.commit();
+    }
+
+    private List<String> empty(Target target, StateStore store, StoredTable stored, TablePlan plan)
             throws SQLException, UnsupportedTableException {
+        TablePlan previous = stored == null ? null : stored.plan();
         TableName name = plan.target().name();
         boolean exists = target.exists(name);
         if (previous == null && exists && !settings.replace()) {
             throw new UnsupportedTableException(
                     "the target already has a table " + name + "; drop it, rename the table, or set replace=true");
         }
-        target.prepare(plan.target());
-        target.commit();
+        if (previous == null && exists && store.writtenTables().contains(target.canonical(name))) {
+            throw new UnsupportedTableException(
+                    "a copy already writes another table to " + name + "; rename or exclude one of them");
+        }
+        prepare(target, store, plan);
         if (exists && previous == null) {
-            archive(target, name, List.of());
+            archive(target, name, List.of(), true);
             target.drop(name);
         } else if (exists
                 && !previous.columnsDroppedBy(plan).isEmpty()
@@ -120,7 +141,8 @@ final class TableJobs {
                             ? List.of()
                             : Stream.concat(previous.target().key().stream(), previous.columnsDroppedBy(plan).stream())
                                     .distinct()
-                                    .toList());
+                                    .toList(),
+                    stored.progress().wasLoaded());
         }
         if (target.engine() != Engine.POSTGRESQL) {
             // DDL commits implicitly on MariaDB and MySQL.
@@ -129,12 +151,14 @@ final class TableJobs {
         return target.reset(exists && previous != null ? previous.target() : null, plan.target());
     }
 
-    private void copyRows(Snapshot snapshot, Target target, TablePlan plan, Rejections rejections, AtomicLong copied)
+    private void copyRows(Snapshot snapshot, Target target, TablePlan plan, Rejections rejections, TableCopy table)
             throws SQLException, UnsupportedTableException {
         RowMapper mapper = new RowMapper(plan, settings.rules());
         RowInserter inserter = new RowInserter(target, plan.target(), mapper, rejections);
-        try (ChunkPipe pipe =
-                new ChunkPipe(CHUNK_BYTES, chunk -> copied.addAndGet(chunk.size() - (long) inserter.insert(chunk)))) {
+        try (ChunkPipe pipe = new ChunkPipe(CHUNK_BYTES, chunk -> {
+            table.copiedRows.addAndGet(chunk.size() - (long) inserter.insert(chunk));
+            table.progressed(System.nanoTime());
+        })) {
             snapshot.scan(plan.source(), line -> {
                 try {
                     pipe.add(mapper.fromSnapshot(line));
@@ -151,17 +175,24 @@ final class TableJobs {
         try (Target target = settings.target().openTarget(connections)) {
             List<TargetTable.Step> before = previous.target().steps();
             List<TargetTable.Step> after = plan.target().steps();
-            target.prepare(plan.target());
-            target.commit();
-            target.undoAll(before.stream().filter(step -> !after.contains(step)).toList());
+            StateStore store = reserve(target, plan);
+            prepare(target, store, plan);
             List<String> warnings = new ArrayList<>(plan.target().warnings());
+            // A step that failed has nothing to undo.
+            warnings.addAll(target.undoAll(before.stream()
+                    .filter(step -> !after.contains(step)
+                            && progress.warnings().stream()
+                                    .noneMatch(warning -> warning.startsWith(step.description() + " is not")))
+                    .toList()));
             progress.warnings().stream()
-                    .filter(warning -> after.stream()
-                            .anyMatch(step -> before.contains(step) && warning.startsWith(step.description() + " is")))
+                    .filter(warning -> warning.contains(Target.STILL_THERE)
+                            || after.stream()
+                                    .anyMatch(step ->
+                                            before.contains(step) && warning.startsWith(step.description() + " is")))
                     .forEach(warnings::add);
             warnings.addAll(target.runAll(
                     after.stream().filter(step -> !before.contains(step)).toList()));
-            return commit(target, new StateStore(target, settings.id()), plan, progress.withWarnings(warnings));
+            return commit(target, store, plan, progress.withWarnings(warnings));
         }
     }
 
@@ -174,13 +205,19 @@ final class TableJobs {
     void remove(TablePlan plan, Disposal disposal) throws SQLException {
         try (Target target = settings.target().openTarget(connections)) {
             TableName name = plan.target().name();
+            StateStore store = reserve(target, plan);
             if (disposal == Disposal.ARCHIVE_AND_DROP && plan.source().hasRows() && target.exists(name)) {
-                archive(target, name, List.of());
+                archive(
+                        target,
+                        name,
+                        List.of(),
+                        store.table(plan.source().id())
+                                .filter(stored -> stored.progress().wasLoaded())
+                                .isPresent());
             }
             if (disposal != Disposal.LEAVE) {
                 target.drop(name);
             }
-            StateStore store = new StateStore(target, settings.id());
             store.requireOwner(owner);
             store.delete(plan.source().id());
             target.commit();
@@ -192,6 +229,7 @@ final class TableJobs {
         Set<TableName> present = tables.stream().map(TargetTable::name).collect(Collectors.toSet());
         SQLException failure = null;
         try (Target target = settings.target().openTarget(connections)) {
+            target.limitLockWaits(LOCK_TIMEOUT);
             for (TargetTable table : tables) {
                 try {
                     target.attach(
@@ -212,8 +250,13 @@ final class TableJobs {
         }
     }
 
-    private void archive(Target target, TableName table, List<String> columns) throws SQLException {
-        if (settings.keepDropped()) {
+    private void archive(Target target, TableName table, List<String> columns, boolean loaded) throws SQLException {
+        if (settings.keepDropped() && !loaded) {
+            LOG.warn(
+                    "copy {}: dropped data of {} cannot be kept, because the table's last snapshot did not finish",
+                    settings.id(),
+                    table);
+        } else if (settings.keepDropped()) {
             LOG.info("copy {}: dropped data of {} is kept in {}", settings.id(), table, target.archive(table, columns));
         }
     }

@@ -23,6 +23,11 @@ record TableProgress(
 
     static final TableProgress NONE = new TableProgress(0, 0, 0, null, 0, 0, 0, null, List.of());
 
+    /** False if the table was emptied for a snapshot that did not finish, which only MariaDB and MySQL commit. */
+    boolean wasLoaded() {
+        return position > 0;
+    }
+
     TableProgress withWarnings(List<String> others) {
         return new TableProgress(generation, position, index, resume, rows, changes, rejected, rejection, others);
     }

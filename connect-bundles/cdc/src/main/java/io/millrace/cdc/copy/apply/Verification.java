@@ -8,6 +8,7 @@ import io.millrace.cdc.copy.plan.CopyText;
 import io.millrace.cdc.copy.plan.InvalidValueException;
 import io.millrace.cdc.copy.plan.Planner;
 import io.millrace.cdc.copy.plan.RowMapper;
+import io.millrace.cdc.copy.plan.Rules;
 import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TablePlan;
 import io.millrace.cdc.copy.plan.UnsupportedTableException;
@@ -102,7 +103,7 @@ public final class Verification {
             Snapshot snapshot;
             Map<String, Barrier.Table> tables;
             try {
-                snapshot = snapshotAt(barrier, source);
+                snapshot = snapshotAt(barrier, source, settings.rules());
                 tables = Barrier.await(barrier.reached);
                 target.beginSnapshot();
             } finally {
@@ -135,9 +136,9 @@ public final class Verification {
         }
     }
 
-    static Snapshot snapshotAt(Barrier barrier, Source source) throws SQLException, InterruptedException {
+    static Snapshot snapshotAt(Barrier barrier, Source source, Rules rules) throws SQLException, InterruptedException {
         Barrier.await(barrier.held);
-        Snapshot snapshot = source.snapshot(null, SNAPSHOT_TIMEOUT);
+        Snapshot snapshot = source.snapshot(table -> rules.selects(table, List.of()), SNAPSHOT_TIMEOUT);
         barrier.position.complete(snapshot.position());
         return snapshot;
     }

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** A connection to the source database. Log positions are positive and monotonically increasing. For one thread. */
 public interface Source extends AutoCloseable {
@@ -42,9 +43,9 @@ public interface Source extends AutoCloseable {
      * Starts a read-only transaction, after which this connection is usable only for the snapshot. May wait for running
      * transactions.
      *
-     * @param only the one table that will be read; null for all
+     * @param wanted the tables that will be read
      */
-    Snapshot snapshot(TableName only, Duration timeout) throws SQLException;
+    Snapshot snapshot(Predicate<TableName> wanted, Duration timeout) throws SQLException;
 
     /** Whether the log is still complete from this position on. */
     boolean canResume(long position) throws SQLException;
@@ -52,8 +53,12 @@ public interface Source extends AutoCloseable {
     /** Makes the server retain its log from now on, and returns the position. */
     long startLog() throws SQLException;
 
-    /** The log uses this connection until it is closed. */
-    ChangeLog readLog(long position, Rules rules) throws SQLException;
+    /**
+     * The log uses this connection until it is closed.
+     *
+     * @param logId what {@link ChangeLog#id} was at the position
+     */
+    ChangeLog readLog(long position, long logId, Rules rules) throws SQLException;
 
     List<Counter> counters() throws SQLException;
 

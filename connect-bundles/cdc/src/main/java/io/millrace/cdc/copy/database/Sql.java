@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class Sql implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sql.class);
+    private static final int MYSQL_LOCK_WAIT_TIMEOUT = 1205;
 
     private final Connection connection;
 
@@ -86,7 +87,7 @@ public final class Sql implements AutoCloseable {
         Savepoint savepoint = connection.setSavepoint();
         try {
             work.run();
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             try {
                 connection.rollback(savepoint);
                 connection.releaseSavepoint(savepoint);
@@ -99,10 +100,12 @@ public final class Sql implements AutoCloseable {
     }
 
     /**
-     * Whether a retry on a new connection may succeed: the server is down or short of resources, or found a deadlock.
+     * Whether a retry on a new connection may succeed: the server is down or short of resources, found a deadlock, or a lock was not granted in time.
      */
     public static boolean isTransient(SQLException e) {
-        return e.getSQLState() == null || e.getSQLState().matches("(08|40|53|57|58|70).*|25006");
+        return e.getSQLState() == null
+                || e.getSQLState().matches("(08|40|53|57|58|70).*|25006|55P03")
+                || e.getErrorCode() == MYSQL_LOCK_WAIT_TIMEOUT;
     }
 
     /** Whether the server rejected a row, as opposed to the statement. */

@@ -5,7 +5,9 @@ import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TargetTable;
 import io.millrace.cdc.copy.plan.TargetTable.Step;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 
@@ -14,6 +16,9 @@ import java.util.List;
  * one thread.
  */
 public interface Target extends AutoCloseable {
+
+    /** Part of the warning about an object that could not be dropped. */
+    String STILL_THERE = " is still in the target: ";
 
     Engine engine();
 
@@ -43,6 +48,17 @@ public interface Target extends AutoCloseable {
      * @throws SQLException if the table cannot be created
      */
     List<String> dryRun(TargetTable table) throws SQLException;
+
+    /** Makes statements fail instead of waiting longer for a lock. Call outside a transaction. */
+    void limitLockWaits(Duration timeout) throws SQLException;
+
+    /** Keeps other jobs, also of a node that has lost the copy, from the table until this connection is closed. */
+    void reserve(TableName table) throws SQLException;
+
+    /** Returns the same value for all names that the server takes for the same table. */
+    default TableName canonical(TableName table) {
+        return table;
+    }
 
     /** Creates the table's dependencies, and detaches it from parents and partitions. Commit before using the table. */
     void prepare(TargetTable table) throws SQLException;
@@ -78,6 +94,17 @@ public interface Target extends AutoCloseable {
      */
     int delete(TargetTable table, Collection<List<String>> keys) throws SQLException;
 
+    /** Whether {@link #update} can write any rows of the table that the source accepted, in any order. */
+    boolean canUpdate(TargetTable table);
+
+    /**
+     * Updates rows by their key.
+     *
+     * @param omitted the positions in a row that keep their values
+     * @return the number of rows that were found
+     */
+    int update(TargetTable table, BitSet omitted, List<String[]> rows) throws SQLException;
+
     /** @return null if there is no such row */
     String[] find(TargetTable table, List<String> key) throws SQLException;
 
@@ -112,8 +139,9 @@ public interface Target extends AutoCloseable {
         return warnings;
     }
 
-    /** Undoes the steps in reverse order. Errors are ignored, because a step that failed has nothing to undo. */
-    default void undoAll(List<Step> steps) throws SQLException {
+    /** Undoes the steps in reverse order, and returns failures as warnings. */
+    default List<String> undoAll(List<Step> steps) throws SQLException {
+        List<String> warnings = new ArrayList<>();
         for (Step step : steps.reversed()) {
             try {
                 run(step.undo());
@@ -121,8 +149,10 @@ public interface Target extends AutoCloseable {
                 if (Sql.isTransient(e)) {
                     throw e;
                 }
+                warnings.add(step.description() + STILL_THERE + Sql.reason(e));
             }
         }
+        return warnings;
     }
 
     @Override

@@ -66,6 +66,17 @@ public record Frame(long epoch, long sequence, long reached, List<Change> change
         }
     }
 
+    /** Estimates the heap that the changes need until they are written, which takes two more copies of each value. */
+    public long heapBytes() {
+        long objects = 0;
+        for (Change change : changes) {
+            objects += 4
+                    + (change.after() == null ? 0 : change.after().length)
+                    + (change.before() == null ? 0 : change.before().length);
+        }
+        return 3L * bytes + 40 * objects;
+    }
+
     private static String[] row(ByteBuffer in, BitSet omitted) {
         int count = in.getInt();
         if (count == NULL) {

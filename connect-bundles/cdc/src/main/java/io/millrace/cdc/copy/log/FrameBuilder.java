@@ -64,7 +64,8 @@ public final class FrameBuilder {
     }
 
     public boolean isFull() {
-        return buffer.position() >= FULL_BYTES;
+        // The target can only commit after a frame that ends with a transaction.
+        return buffer.position() >= (inTransaction ? FULL_BYTES + FULL_BYTES / 4 : FULL_BYTES);
     }
 
     public long reached() {

@@ -15,9 +15,14 @@ final class BinaryJson {
 
     private static final int DECIMAL = 246;
 
+    /** The server's own limit. */
+    private static final int MAX_DEPTH = 100;
+
     private final ByteBuffer in;
     private final Sql server;
     private final StringBuilder out = new StringBuilder();
+
+    private int depth;
 
     BinaryJson(byte[] bytes, Sql server) {
         this.in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -33,6 +38,10 @@ final class BinaryJson {
     }
 
     private void value(int type, int at) throws SQLException {
+        // Offsets that form a cycle or repeat a value would not end. No byte of a valid document prints this much.
+        if (depth > MAX_DEPTH || out.length() > 8L * in.capacity() + 32) {
+            throw new IllegalArgumentException("the offsets of a JSON value are corrupt");
+        }
         switch (type) {
             case 0, 1, 2, 3 -> container(type < 2, type % 2 == 0 ? 2 : 4, at);
             case 4 -> out.append(List.of("null", "true", "false").get(in.get(at)));
@@ -67,6 +76,7 @@ final class BinaryJson {
         int count = offsetAt(start, width);
         int keys = start + 2 * width;
         int entries = keys + (object ? count * (width + 2) : 0);
+        depth++;
         out.append(object ? '{' : '[');
         for (int i = 0; i < count; i++) {
             out.append(i == 0 ? "" : ", ");
@@ -81,6 +91,7 @@ final class BinaryJson {
             value(type, type >= 4 && type <= (width == 2 ? 6 : 8) ? entry + 1 : start + offsetAt(entry + 1, width));
         }
         out.append(object ? '}' : ']');
+        depth--;
     }
 
     private int offsetAt(int at, int width) {

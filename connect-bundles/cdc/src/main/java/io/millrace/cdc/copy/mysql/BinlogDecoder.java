@@ -1,9 +1,11 @@
 package io.millrace.cdc.copy.mysql;
 
+import io.millrace.cdc.copy.database.ReplacedLogException;
 import io.millrace.cdc.copy.log.Change;
 import io.millrace.cdc.copy.log.Change.Operation;
 import io.millrace.cdc.copy.log.FrameBuilder;
 import io.millrace.cdc.copy.plan.Mask;
+import io.millrace.cdc.copy.plan.RowLimit;
 import io.millrace.cdc.copy.plan.Rules;
 import io.millrace.cdc.copy.plan.SourceTable;
 import io.millrace.cdc.copy.plan.TableName;
@@ -38,6 +40,9 @@ final class BinlogDecoder {
     private static final int HEADER_BYTES = 19;
     private static final int MAX_PREPARED = 10_000;
 
+    /** Binary values double in size as text. */
+    private static final int MAX_BODY_BYTES = RowLimit.BYTES / 2;
+
     // Event types.
     private static final int QUERY = 2;
     private static final int ROTATE = 4;
@@ -65,26 +70,49 @@ final class BinlogDecoder {
 
     private record Mapped(Table table, byte[] types, int[] metadata) {}
 
-    private final MysqlCatalog catalog;
+    private final TableDefinitions catalog;
     private final Rules rules;
     private final BinlogValues values;
     private final Map<String, Table> definitions = new HashMap<>();
     private final Map<Long, Mapped> mapped = new HashMap<>();
     private final Set<String> touched = new HashSet<>();
     private final Map<String, Set<String>> prepared = new HashMap<>();
+    private final Map<String, Boolean> selected = new HashMap<>();
     private long file;
+    private long fileCreated;
+    private long transaction;
+    private String lastXid;
     private boolean checksums;
     private boolean standalone;
     private boolean distributed;
 
-    BinlogDecoder(MysqlCatalog catalog, Rules rules, BinlogValues values, long position) {
+    /** @param fileCreated what {@link #fileCreated()} was at the position */
+    BinlogDecoder(TableDefinitions catalog, Rules rules, BinlogValues values, long position, long fileCreated) {
+        this.fileCreated = fileCreated;
         this.catalog = catalog;
         this.rules = rules;
         this.values = values;
         this.file = position >>> 32 << 32;
     }
 
+    /** Returns the time in the first event of the current file, in seconds; 0 before that event. */
+    long fileCreated() {
+        return fileCreated;
+    }
+
+    /** @throws SQLException if the event is malformed */
     void decode(byte[] event, FrameBuilder frame) throws SQLException {
+        try {
+            dispatch(event, frame);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
+            throw new SQLException(
+                    "binary log " + (file >>> 32) + " has a malformed event after offset "
+                            + (frame.reached() & 0xffffffffL) + ": " + e,
+                    e);
+        }
+    }
+
+    private void dispatch(byte[] event, FrameBuilder frame) throws SQLException {
         ByteBuffer in = ByteBuffer.wrap(event).order(ByteOrder.LITTLE_ENDIAN);
         int type = in.get(4) & 0xff;
         long offset = Integer.toUnsignedLong(in.getInt(13));
@@ -106,8 +134,18 @@ final class BinlogDecoder {
             case ROTATE -> {
                 long next = MysqlSource.position(
                         new String(event, HEADER_BYTES + 8, in.remaining() - 8, StandardCharsets.UTF_8), in.getLong());
+                fileCreated = next >>> 32 == file >>> 32 ? fileCreated : 0;
                 file = next >>> 32 << 32;
                 frame.reach(next);
+            }
+            case FORMAT_DESCRIPTION -> {
+                long created = Integer.toUnsignedLong(in.getInt(0));
+                if (fileCreated != 0 && created != fileCreated) {
+                    throw new ReplacedLogException(
+                            "binary log " + (file >>> 32) + " was replaced, as by RESET MASTER or a restore");
+                }
+                fileCreated = created;
+                frame.reach(end);
             }
             case MARIADB_GTID ->
                 begin(
@@ -116,10 +154,12 @@ final class BinlogDecoder {
                         (in.get(HEADER_BYTES + 12) & 1) != 0,
                         (in.get(HEADER_BYTES + 12) & 64) != 0);
             case GTID, ANONYMOUS_GTID, TAGGED_GTID -> begin(frame, end - event.length, true, false);
-            case QUERY, QUERY_COMPRESSED -> query(in, type == QUERY_COMPRESSED, frame, end);
+            case QUERY, QUERY_COMPRESSED, EXECUTE_LOAD_QUERY -> query(in, type, frame, end);
             case XID -> frame.reach(end);
             case XA_PREPARE -> {
                 if (in.get() != 0) {
+                    // A commit in one phase: no XA COMMIT follows.
+                    prepared.remove(lastXid);
                     touched.forEach(frame::requestSnapshot);
                 }
                 frame.reach(end);
@@ -132,12 +172,18 @@ final class BinlogDecoder {
             case WRITE_ROWS_COMPRESSED, WRITE_ROWS_COMPRESSED + 1, WRITE_ROWS_COMPRESSED + 2 ->
                 rows(in, type - WRITE_ROWS_COMPRESSED, false, true, frame);
             case PARTIAL_UPDATE_ROWS,
-                    EXECUTE_LOAD_QUERY,
                     WRITE_ROWS_COMPRESSED + 3,
                     WRITE_ROWS_COMPRESSED + 4,
-                    WRITE_ROWS_COMPRESSED + 5 -> frame.requestSnapshot(Change.ALL_TABLES);
+                    WRITE_ROWS_COMPRESSED + 5 -> {
+                Mapped source = mapped.get(BinlogValues.littleEndian(in, 6));
+                if (source != null) {
+                    touched.add(source.table().id());
+                    frame.requestSnapshot(source.table().id());
+                }
+            }
             case INCIDENT, TRANSACTION_PAYLOAD -> {
                 frame.begin(Math.max(frame.reached(), end - event.length));
+                definitions.clear();
                 frame.requestSnapshot(Change.ALL_TABLES);
                 frame.reach(end);
             }
@@ -162,17 +208,18 @@ final class BinlogDecoder {
                     + " go backwards, as they do beyond 4 GiB; create the copy again");
         }
         frame.begin(start);
+        transaction = start;
         standalone = single;
         distributed = xa;
         touched.clear();
         mapped.clear();
     }
 
-    private void query(ByteBuffer in, boolean compressed, FrameBuilder frame, long end) throws SQLException {
+    private void query(ByteBuffer in, int type, FrameBuilder frame, long end) throws SQLException {
         int databaseLength = in.get(HEADER_BYTES + 8) & 0xff;
-        in.position(HEADER_BYTES + 13 + in.getChar(HEADER_BYTES + 11));
+        in.position(HEADER_BYTES + (type == EXECUTE_LOAD_QUERY ? 26 : 13) + in.getChar(HEADER_BYTES + 11));
         String database = name(in, databaseLength);
-        ByteBuffer body = compressed ? inflate(in) : in;
+        ByteBuffer body = type == QUERY_COMPRESSED ? inflate(in) : in;
         String sql = new String(body.array(), body.position(), body.remaining(), StandardCharsets.UTF_8);
         boolean ends = standalone;
         if (sql.equals("BEGIN") || sql.startsWith("XA START")) {
@@ -191,6 +238,7 @@ final class BinlogDecoder {
             Set<String> affected = StatementEffect.tables(sql, database, catalog::isOwnDatabase);
             affected.forEach(table -> frame.requestSnapshot(catalog.id(table)));
             if (!affected.isEmpty()) {
+                selected.clear();
                 definitions.clear();
             }
         }
@@ -205,11 +253,15 @@ final class BinlogDecoder {
             if (prepared.size() < MAX_PREPARED) {
                 prepared.put(words[2], Set.copyOf(touched));
             }
+            lastXid = words[2];
             return false;
         }
         Set<String> tables = Objects.requireNonNullElse(prepared.remove(words[2]), Set.of(Change.ALL_TABLES));
         if (words[1].equals("COMMIT")) {
             tables.forEach(frame::requestSnapshot);
+            if (tables.contains(Change.ALL_TABLES)) {
+                definitions.clear();
+            }
         }
         return true;
     }
@@ -219,12 +271,12 @@ final class BinlogDecoder {
         in.getShort();
         String database = name(in, in.get() & 0xff);
         String name = name(in, in.get() & 0xff);
-        if (!catalog.isOwnDatabase(database) || !rules.selects(new TableName("", name), List.of())) {
+        if (!catalog.isOwnDatabase(database)
+                || !selected.computeIfAbsent(name, _ -> rules.selects(new TableName("", name), List.of()))) {
             mapped.remove(number);
             return;
         }
-        byte[] types = new byte[packed(in)];
-        in.get(types);
+        byte[] types = BinlogValues.bytes(in, packed(in));
         packed(in);
         int[] metadata = new int[types.length];
         for (int i = 0; i < types.length; i++) {
@@ -238,7 +290,7 @@ final class BinlogDecoder {
 
     private Table define(String name) throws SQLException {
         Table unreadable = new Table(catalog.id(name), "", null, null);
-        Optional<SourceTable> found = catalog.read(name).stream().findFirst().filter(table -> table.problem() == null);
+        Optional<SourceTable> found = catalog.at(name, transaction);
         try {
             return found.isEmpty()
                     ? unreadable
@@ -272,11 +324,15 @@ final class BinlogDecoder {
         int count = packed(in);
         boolean whole = isFull(in, count) && (operation != Operation.UPDATE || isFull(in, count));
         // MariaDB adds hidden columns at the end for long unique keys.
-        if (!whole || table.columns() == null || count < table.columns().size()) {
+        if (!whole || table.columns() == null || count < table.columns().size() || count != source.types().length) {
             frame.requestSnapshot(table.id());
             return;
         }
         ByteBuffer body = compressed ? inflate(in) : in;
+        if (body.remaining() > MAX_BODY_BYTES) {
+            frame.requestSnapshot(table.id());
+            return;
+        }
         try {
             while (body.hasRemaining()) {
                 String[] before = operation == Operation.INSERT ? null : row(body, source);
@@ -288,7 +344,10 @@ final class BinlogDecoder {
                         operation == Operation.DELETE ? null : row(body, source),
                         null);
             }
-        } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException _) {
+        } catch (IllegalArgumentException
+                | IndexOutOfBoundsException
+                | BufferUnderflowException
+                | ArithmeticException _) {
             frame.requestSnapshot(table.id());
             definitions.clear();
         }
@@ -333,13 +392,13 @@ final class BinlogDecoder {
     }
 
     /**
-     * MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib.
+     * MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib. The result is cut after more than {@link #MAX_BODY_BYTES}.
      */
     private static ByteBuffer inflate(ByteBuffer in) throws SQLException {
         int skipped = 1 + (in.get(in.position()) & 7);
         try (InputStream zlib = new InflaterInputStream(
                 new ByteArrayInputStream(in.array(), in.position() + skipped, in.remaining() - skipped))) {
-            return ByteBuffer.wrap(zlib.readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
+            return ByteBuffer.wrap(zlib.readNBytes(MAX_BODY_BYTES + 1)).order(ByteOrder.LITTLE_ENDIAN);
         } catch (IOException e) {
             throw new SQLException("a compressed event of the binary log is corrupt: " + e.getMessage(), e);
         }

@@ -117,9 +117,13 @@ final class BinlogStream implements AutoCloseable {
         @Override
         public Event nextEvent(com.github.shyiko.mysql.binlog.io.ByteArrayInputStream in) throws IOException {
             byte[] header = in.read(HEADER_BYTES);
-            byte[] event = Arrays.copyOf(
-                    header,
-                    ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(9));
+            int length = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(9);
+            if (length < HEADER_BYTES || length > Runtime.getRuntime().maxMemory() / 4) {
+                throw new IOException("an event of the binary log has " + Integer.toUnsignedString(length)
+                        + " bytes; unless the log is corrupt, raise -Xmx in MILLRACE_OPTS to more than four"
+                        + " times that");
+            }
+            byte[] event = Arrays.copyOf(header, length);
             in.fill(event, HEADER_BYTES, event.length - HEADER_BYTES);
             try {
                 freeBytes.acquire(Math.min(event.length, BUFFER_BYTES));

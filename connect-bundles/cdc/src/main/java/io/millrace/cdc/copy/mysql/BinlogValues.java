@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 final class BinlogValues {
 
     private static final int[] DIGIT_BYTES = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
+    private static final Pattern WORD = Pattern.compile("\\w+");
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final Pattern LABEL = Pattern.compile("'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
 
@@ -44,7 +45,10 @@ final class BinlogValues {
                     column.baseType(),
                     ValueKind.of(column.baseType()),
                     column.type().contains("unsigned"),
-                    column.collation() == null ? "" : column.collation().split("_", 2)[0],
+                    column.collation() == null
+                                    || !WORD.matcher(column.collation()).matches()
+                            ? ""
+                            : column.collation().split("_", 2)[0],
                     labels);
         }
 
@@ -248,13 +252,17 @@ final class BinlogValues {
     private String string(byte[] bytes, Column column) throws SQLException {
         if (column.kind() == ValueKind.BINARY) {
             return ValueKind.hex(bytes);
-        } else if (column.kind() != ValueKind.TEXT || !column.charset().matches("\\w+")) {
+        } else if (column.kind() != ValueKind.TEXT || column.charset().isEmpty()) {
             throw new IllegalArgumentException("the binlog has a string for a column of type " + column.baseType());
         }
         if (column.charset().startsWith("utf8")) {
             return new String(bytes, StandardCharsets.UTF_8);
         }
-        String western = column.charset().equals("latin1") ? new String(bytes, WINDOWS_1252) : null;
+        String western = switch (column.charset()) {
+            case "latin1" -> new String(bytes, WINDOWS_1252);
+            case "ascii" -> new String(bytes, StandardCharsets.US_ASCII);
+            default -> null;
+        };
         return western != null && western.indexOf('\uFFFD') < 0
                 ? western
                 : server.text("SELECT CONVERT(_" + column.charset() + " x'"

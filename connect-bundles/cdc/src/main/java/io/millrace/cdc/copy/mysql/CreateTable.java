@@ -19,19 +19,23 @@ record CreateTable(List<Constraint> constraints, List<SourceTable.ForeignKey> fo
 
     private static final String NAME = "`(?:[^`]|``)++`";
     private static final String NAMES = NAME + "(?:, ?" + NAME + ")*+";
+    /** A quoted name may contain a line break. */
+    private static final Pattern LINE = Pattern.compile("(?s)(?:[^\n`']++|`[^`]*+`|'(?:[^'\\\\]++|\\\\.)*+'|[`'])++");
+
     private static final Pattern INDEX =
-            Pattern.compile("(PRIMARY |UNIQUE |FULLTEXT |SPATIAL |VECTOR )?KEY (" + NAME + " )?(\\(.*)");
+            Pattern.compile("(?s)(PRIMARY |UNIQUE |FULLTEXT |SPATIAL |VECTOR )?KEY (" + NAME + " )?(\\(.*)");
     private static final Pattern PLAIN = Pattern.compile("\\(" + NAMES + "\\)( USING BTREE)?");
-    private static final Pattern FOREIGN_KEY = Pattern.compile("CONSTRAINT (" + NAME + ") FOREIGN KEY \\((" + NAMES
+    private static final Pattern FOREIGN_KEY = Pattern.compile("(?s)CONSTRAINT (" + NAME + ") FOREIGN KEY \\((" + NAMES
             + ")\\) REFERENCES (" + NAME + "\\.)?(" + NAME + ") \\((" + NAMES + ")\\) ?(.*)");
     private static final Pattern CHECK =
-            Pattern.compile("(?:CONSTRAINT )?(" + NAME + ")(?: [^']*?| .*')? (CHECK \\(.*\\))( /\\*.*)?");
+            Pattern.compile("(?s)(?:CONSTRAINT )?(" + NAME + ")(?: [^']*?| .*')? (CHECK \\(.*\\))( /\\*.*)?");
     private static final Pattern AUTO_INCREMENT = Pattern.compile("\n\\) ENGINE=\\w+ AUTO_INCREMENT=(\\d+)");
 
     static CreateTable parse(String statement) {
         List<Constraint> constraints = new ArrayList<>();
         List<SourceTable.ForeignKey> foreignKeys = new ArrayList<>();
-        for (String indented : statement.split("\n")) {
+        for (String indented :
+                LINE.matcher(statement).results().map(found -> found.group()).toList()) {
             String line = indented.strip().replaceFirst(",$", "");
             Matcher index = INDEX.matcher(line);
             Matcher foreign = FOREIGN_KEY.matcher(line);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -137,6 +138,19 @@ final class MysqlSource implements Source {
 
     @Override
     public List<String> omissions() throws SQLException {
+        List<String> omissions = new ArrayList<>(skippedObjects());
+        try {
+            sql.text("SELECT 1 FROM millrace_copy_absent");
+        } catch (SQLException e) {
+            // The server admits that a table does not exist only to a user who may read all tables.
+            if (e.getErrorCode() == 1142) {
+                omissions.add("tables that the user may not read; grant SELECT on the whole database to rule them out");
+            }
+        }
+        return omissions;
+    }
+
+    private List<String> skippedObjects() throws SQLException {
         return sql.list("""
             SELECT concat(kind, ': ', group_concat(name ORDER BY name SEPARATOR ', ')) FROM (
               SELECT IF(table_type = 'VIEW', 'views', 'sequences') AS kind, table_name AS name FROM information_schema.tables
@@ -180,7 +194,7 @@ final class MysqlSource implements Source {
     }
 
     @Override
-    public Snapshot snapshot(TableName only, Duration timeout) throws SQLException {
+    public Snapshot snapshot(Predicate<TableName> wanted, Duration timeout) throws SQLException {
         sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
         if (engine == Engine.MARIADB) {
             sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
@@ -188,9 +202,13 @@ final class MysqlSource implements Source {
             return new MysqlSnapshot(position(status.get(0), Long.parseLong(status.get(1))));
         }
         // MySQL does not report a snapshot's position, so writes must be blocked while the position is read.
-        List<TableName> locked = tables().stream()
-                .map(SourceTable::name)
-                .filter(name -> only == null || name.equals(only))
+        List<TableName> locked = sql
+                .list(
+                        "SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND"
+                                + " table_type = 'BASE TABLE'",
+                        row -> new TableName("", row.getString(1)))
+                .stream()
+                .filter(wanted)
                 .toList();
         try (Sql locks = database.connect(connections)) {
             if (!locked.isEmpty()) {
@@ -231,8 +249,19 @@ final class MysqlSource implements Source {
     }
 
     @Override
-    public ChangeLog readLog(long position, Rules rules) throws SQLException {
-        BinlogDecoder decoder = new BinlogDecoder(catalog, rules, new BinlogValues(sql), position);
+    public ChangeLog readLog(long position, long logId, Rules rules) throws SQLException {
+        LoggedDefinitions definitions = new LoggedDefinitions(catalog, rules, new LoggedDefinitions.Log() {
+            @Override
+            public long end() throws SQLException {
+                return position();
+            }
+
+            @Override
+            public BinlogStream open(long from) throws SQLException {
+                return new BinlogStream(database, copyId + " ahead", file(from), from);
+            }
+        });
+        BinlogDecoder decoder = new BinlogDecoder(definitions, rules, new BinlogValues(sql), position, logId);
         BinlogStream stream = new BinlogStream(database, copyId, file(position), position);
         return new ChangeLog() {
             @Override
@@ -242,6 +271,11 @@ final class MysqlSource implements Source {
                     decoder.decode(event, frame);
                     event = frame.isFull() ? null : stream.next(Duration.ZERO);
                 }
+            }
+
+            @Override
+            public long id() {
+                return decoder.fileCreated();
             }
 
             @Override

@@ -5,6 +5,7 @@ import io.millrace.cdc.copy.database.RowSink;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
 import io.millrace.cdc.copy.plan.CopyText;
+import io.millrace.cdc.copy.plan.Digest;
 import io.millrace.cdc.copy.plan.Engine;
 import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TargetTable;
@@ -12,11 +13,14 @@ import io.millrace.cdc.copy.plan.TargetTable.Phase;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -37,11 +41,14 @@ final class MysqlTarget implements Target {
     private final Engine engine;
     private final long maxStatementBytes;
     private final String tableOptions;
+    private final boolean ignoresCase;
+    private long lockWaitSeconds;
 
     MysqlTarget(Sql sql) throws SQLException {
         this.sql = sql;
         this.engine = MysqlDatabase.engine(sql);
         this.maxStatementBytes = Long.parseLong(sql.text("SELECT @@max_allowed_packet")) - 1024;
+        this.ignoresCase = !sql.text("SELECT @@lower_case_table_names").equals("0");
         // A binary collation: strings that differ in the source must also differ in the target.
         this.tableOptions = " ENGINE=InnoDB DEFAULT COLLATE="
                 + (engine == Engine.MARIADB ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin");
@@ -102,6 +109,29 @@ final class MysqlTarget implements Target {
         return table.columns().stream()
                 .map(column -> engine.quote(column.name()) + " " + column.type() + column.options())
                 .collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    @Override
+    public void limitLockWaits(Duration timeout) throws SQLException {
+        lockWaitSeconds = timeout.toSeconds();
+        sql.execute("SET lock_wait_timeout = " + lockWaitSeconds);
+    }
+
+    @Override
+    public void reserve(TableName table) throws SQLException {
+        if (!"1"
+                .equals(sql.text(
+                        "SELECT GET_LOCK(?, ?)",
+                        "millrace_copy_" + Digest.of(sql.text("SELECT database()") + "." + canonical(table)),
+                        lockWaitSeconds))) {
+            throw new SQLException(
+                    "another connection of a copy still works on the table; see SHOW PROCESSLIST", "40001");
+        }
+    }
+
+    @Override
+    public TableName canonical(TableName table) {
+        return ignoresCase ? new TableName("", table.name().toLowerCase(Locale.ROOT)) : table;
     }
 
     @Override
@@ -200,8 +230,9 @@ final class MysqlTarget implements Target {
 
     @Override
     public int delete(TargetTable table, Collection<List<String>> keys) throws SQLException {
+        List<TargetTable.Column> columns = table.keyColumns();
         List<String> conditions =
-                keys.stream().map(key -> condition(table, key)).toList();
+                keys.stream().map(key -> condition(table, columns, key)).toList();
         int size = table.key().isEmpty() ? 1 : KEYS_PER_DELETE;
         int deleted = 0;
         for (int from = 0; from < conditions.size(); from += size) {
@@ -212,12 +243,10 @@ final class MysqlTarget implements Target {
         return deleted;
     }
 
-    private String condition(TargetTable table, List<String> key) {
-        int[] positions = table.keyPositions();
-        List<TargetTable.Column> columns = table.writtenColumns();
+    private String condition(TargetTable table, List<TargetTable.Column> columns, List<String> key) {
         StringJoiner condition = new StringJoiner(" AND ", "(", ")");
-        for (int i = 0; i < positions.length; i++) {
-            TargetTable.Column column = columns.get(positions[i]);
+        for (int i = 0; i < columns.size(); i++) {
+            TargetTable.Column column = columns.get(i);
             ValueKind kind = ValueKind.of(column.baseType());
             String name = engine.quote(column.name());
             // Without a key, rows that are equal under the collation must be distinguished.
@@ -232,10 +261,24 @@ final class MysqlTarget implements Target {
     }
 
     @Override
+    public boolean canUpdate(TargetTable table) {
+        return false;
+    }
+
+    @Override
+    public int update(TargetTable table, BitSet omitted, List<String[]> rows) {
+        throw new UnsupportedOperationException("rows are deleted and inserted instead");
+    }
+
+    @Override
     public String[] find(TargetTable table, List<String> key) throws SQLException {
         List<String[]> rows = new ArrayList<>();
         scanOf(table)
-                .run(sql, table.name(), " WHERE " + condition(table, key), line -> rows.add(CopyText.decode(line)));
+                .run(
+                        sql,
+                        table.name(),
+                        " WHERE " + condition(table, table.keyColumns(), key),
+                        line -> rows.add(CopyText.decode(line)));
         return rows.isEmpty() ? null : rows.getFirst();
     }
 

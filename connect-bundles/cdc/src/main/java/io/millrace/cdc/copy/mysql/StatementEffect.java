@@ -52,9 +52,7 @@ final class StatementEffect {
         } else if (!DDL.contains(verb) || sql.indexOf('\uFFFD') >= 0) {
             return Set.of(Change.ALL_TABLES);
         } else if (object.equals("DATABASE") || object.equals("SCHEMA")) {
-            return inOwn && (verb.equals("DROP") || upper(words.get(1)).equals("OR"))
-                    ? Set.of(Change.ALL_TABLES)
-                    : Set.of();
+            return verb.equals("DROP") || upper(words.get(1)).equals("OR") ? Set.of(Change.ALL_TABLES) : Set.of();
         } else if (!verb.equals("TRUNCATE") && !object.startsWith("TABLE")) {
             return Set.of();
         }

@@ -14,7 +14,8 @@ import java.util.List;
 /** Reads rows of a table as text. */
 record TableScan(List<String> expressions, List<ValueKind> kinds) {
 
-    private static final int FETCH_ROWS = 100;
+    /** The server streams the result anyway, so a larger number would only hold more large rows in memory. */
+    private static final int FETCH_ROWS = 1;
 
     TableScan() {
         this(new ArrayList<>(), new ArrayList<>());

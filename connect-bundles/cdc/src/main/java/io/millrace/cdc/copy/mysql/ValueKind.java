@@ -98,7 +98,12 @@ enum ValueKind {
     }
 
     private static boolean only(String value, int from, String allowed) {
-        return !value.isEmpty() && value.chars().skip(from).allMatch(c -> allowed.indexOf(c) >= 0);
+        for (int i = from; i < value.length(); i++) {
+            if (allowed.indexOf(value.charAt(i)) < 0) {
+                return false;
+            }
+        }
+        return !value.isEmpty();
     }
 
     static String hex(byte[] bytes) {

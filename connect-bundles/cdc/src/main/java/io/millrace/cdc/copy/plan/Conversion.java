@@ -1,6 +1,7 @@
 package io.millrace.cdc.copy.plan;
 
 import java.net.InetAddress;
+import java.time.YearMonth;
 import java.util.regex.Pattern;
 
 /**
@@ -47,8 +48,12 @@ public enum Conversion {
             // Adding zero removes the sign of -0, which MariaDB and MySQL do not keep.
             case FLOAT -> Float.toString(Float.parseFloat(value) + 0f);
             case DOUBLE -> Double.toString(Double.parseDouble(value) + 0d);
+            // Java parses an IPv4-mapped IPv6 address as the IPv4 address.
             case INET ->
-                value.contains("/") ? value : InetAddress.ofLiteral(value).getHostAddress();
+                value.contains("/")
+                        ? value
+                        : (value.contains(":") ? "6 " : "4 ")
+                                + InetAddress.ofLiteral(value).getHostAddress();
         };
     }
 
@@ -59,13 +64,22 @@ public enum Conversion {
                         || value.startsWith("00", 5)
                         || value.startsWith("00", 8)
                         || value.endsWith("BC")
+                        || isPastEndOfMonth(value)
                 : value.endsWith("infinity") || value.indexOf('-') > 4;
+    }
+
+    /** MariaDB and MySQL store February 30 under ALLOW_INVALID_DATES. */
+    private static boolean isPastEndOfMonth(String date) {
+        int day = Integer.parseInt(date, 8, 10, 10);
+        return day > 28
+                && !YearMonth.of(Integer.parseInt(date, 0, 4, 10), Integer.parseInt(date, 5, 7, 10))
+                        .isValidDay(day);
     }
 
     private static String replaced(boolean replace, String replacement, String what) throws InvalidValueException {
         if (!replace) {
-            throw new InvalidValueException(
-                    "the target cannot store " + what + "; correct the row, or set on.invalid.value=replace");
+            throw new InvalidValueException("the target cannot store " + what
+                    + "; correct the row, or set on.invalid.value=replace if the column is not in the key");
         }
         return replacement;
     }

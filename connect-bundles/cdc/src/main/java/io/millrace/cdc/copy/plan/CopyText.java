@@ -1,5 +1,6 @@
 package io.millrace.cdc.copy.plan;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -46,6 +47,22 @@ public final class CopyText {
             }
         }
         return row;
+    }
+
+    /** Cuts each value after {@code maxBytes}, or one more to complete an escape, without decoding the line. */
+    static byte[] abbreviate(byte[] line, int maxBytes) {
+        ByteArrayOutputStream cut = new ByteArrayOutputStream();
+        int length = 0;
+        boolean escaped = false;
+        for (byte next : line) {
+            boolean separator = next == '\t' || next == '\n';
+            if (separator || length < maxBytes || escaped) {
+                cut.write(next);
+                escaped = next == '\\' && !escaped;
+                length = separator ? 0 : length + 1;
+            }
+        }
+        return cut.toByteArray();
     }
 
     private static String unescape(String field) {

@@ -18,14 +18,13 @@ public record Planner(Engine source, Engine target, Rules rules) {
 
     /** @return by table id, in the order given */
     public Map<String, Choice> choose(List<SourceTable> all) {
-        List<Rules.ColumnRule> orphans =
-                rules.orphans(all.stream().map(SourceTable::name).toList());
+
         Map<TableName, TableName> claimed = new HashMap<>();
         Map<String, Choice> choices = new LinkedHashMap<>();
         for (SourceTable table : all) {
             if (rules.selects(table.name(), table.lineage().ancestors())) {
                 try {
-                    requireNoOrphanedRule(table, orphans);
+
                     TablePlan plan = plan(table);
                     TableName other = claimed.putIfAbsent(plan.target().name(), table.name());
                     if (other != null) {
@@ -39,19 +38,6 @@ public record Planner(Engine source, Engine target, Rules rules) {
             }
         }
         return choices;
-    }
-
-    /** A table with a masked column may have been renamed to this one. */
-    private void requireNoOrphanedRule(SourceTable table, List<Rules.ColumnRule> orphans)
-            throws UnsupportedTableException {
-        for (Rules.ColumnRule rule : orphans) {
-            if (table.columns().stream().anyMatch(column -> column.name().equals(rule.column()))
-                    && rules.isUnmasked(table.name(), rule.column())) {
-                throw new UnsupportedTableException(
-                        "the table of the rule for " + rule + " no longer exists, and this table has a column "
-                                + rule.column() + "; correct exclude.columns or mask.columns");
-            }
-        }
     }
 
     public TablePlan plan(SourceTable table) throws UnsupportedTableException {

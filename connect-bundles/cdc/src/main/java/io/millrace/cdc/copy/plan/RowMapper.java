@@ -1,6 +1,7 @@
 package io.millrace.cdc.copy.plan;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -10,14 +11,21 @@ public final class RowMapper {
     private final List<TargetTable.Column> columns;
     private final int[] key;
     private final List<Mask> masks;
-    private final boolean replaceInvalidValues;
+    /** By column. Never in a key, where two rows could become one. */
+    private final BitSet replacesInvalidValues = new BitSet();
+
     private final boolean verbatim;
 
     public RowMapper(TablePlan plan, Rules rules) throws UnsupportedTableException {
         this.columns = plan.target().writtenColumns();
         this.key = plan.target().keyPositions();
         this.masks = rules.masks(plan.source());
-        this.replaceInvalidValues = rules.replaceInvalidValues();
+        for (int i = 0; i < columns.size(); i++) {
+            replacesInvalidValues.set(
+                    i,
+                    rules.replaceInvalidValues()
+                            && !plan.target().key().contains(columns.get(i).name()));
+        }
         this.verbatim = columns.size() == masks.size()
                 && columns.stream()
                         .allMatch(column -> column.conversion() == Conversion.NONE
@@ -26,6 +34,7 @@ public final class RowMapper {
 
     /** @param line a row of a snapshot, not yet masked */
     public byte[] fromSnapshot(byte[] line) throws InvalidValueException {
+        RowLimit.check(line);
         return verbatim ? line : CopyText.encode(convert(masked(line)));
     }
 
@@ -81,7 +90,7 @@ public final class RowMapper {
     }
 
     public String describeSnapshotRow(byte[] line) {
-        return describeMaskedRow(masked(line));
+        return describeMaskedRow(masked(line.length > RowLimit.BYTES ? CopyText.abbreviate(line, 256) : line));
     }
 
     public String describeMaskedRow(String[] source) {
@@ -102,7 +111,7 @@ public final class RowMapper {
         TargetTable.Column column = columns.get(index);
         String value = source[column.position()];
         try {
-            return value == null ? null : column.conversion().toTarget(value, replaceInvalidValues);
+            return value == null ? null : column.conversion().toTarget(value, replacesInvalidValues.get(index));
         } catch (InvalidValueException e) {
             throw new InvalidValueException("column " + column.name() + ": " + e.getMessage());
         }

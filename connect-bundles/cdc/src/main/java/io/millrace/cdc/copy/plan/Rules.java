@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,6 +34,11 @@ public record Rules(
             return names(table, name) || ancestors.stream().anyMatch(ancestor -> names(table, ancestor));
         }
 
+        /** Whether it excludes or masks the column, as opposed to keeping it. */
+        boolean hides() {
+            return mask.kind() != Mask.Kind.NONE;
+        }
+
         @Override
         public String toString() {
             return table + "." + column;
@@ -49,13 +55,13 @@ public record Rules(
 
     /**
      * @return one mask for each column
-     * @throws UnsupportedTableException if a rule's column is missing: after a rename it would be copied unmasked
+     * @throws UnsupportedTableException if a hidden column or its table may have been renamed, and would be copied unmasked
      */
     public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames)
             throws UnsupportedTableException {
         List<Mask> masks = new ArrayList<>(Collections.nCopies(columnNames.size(), Mask.NONE));
         for (ColumnRule rule : columns) {
-            if (rule.appliesTo(name, ancestors)) {
+            if (rule.hides() && rule.appliesTo(name, ancestors)) {
                 int position = columnNames.indexOf(rule.column());
                 if (position < 0) {
                     throw new UnsupportedTableException("it has no stored column " + rule.column()
@@ -64,20 +70,53 @@ public record Rules(
                 masks.set(position, rule.mask());
             }
         }
+        for (ColumnRule rule : columns) {
+            for (String column : columnNames) {
+                if (rule.hides() && column.equalsIgnoreCase(rule.column()) && !hasRule(name, ancestors, column)) {
+                    throw new UnsupportedTableException("it has a column " + column + " like the hidden " + rule
+                            + ", and may be that table under another name; mask or exclude the column, or add " + name
+                            + "." + column + "=keep to mask.columns");
+                }
+            }
+        }
         return masks;
     }
 
+    /** Also excludes the generated columns that would reveal a hidden column, unless they have their own rule. */
     public List<Mask> masks(SourceTable table) throws UnsupportedTableException {
-        return masks(
-                table.name(),
-                table.lineage().ancestors(),
-                table.loggedColumns().stream().map(SourceTable.Column::name).toList());
+        List<String> names =
+                table.loggedColumns().stream().map(SourceTable.Column::name).toList();
+        List<Mask> masks = masks(table.name(), table.lineage().ancestors(), names);
+        for (String derived : derivedFromHidden(table)) {
+            if (names.contains(derived)
+                    && !hasRule(table.name(), table.lineage().ancestors(), derived)) {
+                masks.set(names.indexOf(derived), new Mask(Mask.Kind.EXCLUDE, ""));
+            }
+        }
+        return masks;
+    }
+
+    /** Returns the generated columns that are computed from an excluded or masked column. */
+    Set<String> derivedFromHidden(SourceTable table) {
+        return table.derivedFrom(columns.stream()
+                .filter(rule -> rule.hides()
+                        && rule.appliesTo(table.name(), table.lineage().ancestors()))
+                .map(ColumnRule::column)
+                .toList());
+    }
+
+    private boolean hasRule(TableName name, List<TableName> ancestors, String column) {
+        return columns.stream()
+                .anyMatch(rule ->
+                        rule.column().equals(column) && (rule.table().equals("*") || rule.appliesTo(name, ancestors)));
     }
 
     /** Whether the column reaches the target unchanged. */
     boolean isUnmasked(TableName name, String column) {
         return columns.stream()
-                .noneMatch(rule -> names(rule.table(), name) && rule.column().equals(column));
+                .noneMatch(rule -> rule.hides()
+                        && names(rule.table(), name)
+                        && rule.column().equals(column));
     }
 
     TableName targetName(TableName source, Engine target) {
@@ -109,9 +148,10 @@ public record Rules(
         return unmatched;
     }
 
-    List<ColumnRule> orphans(List<TableName> all) {
+    private List<ColumnRule> orphans(List<TableName> all) {
         return columns.stream()
-                .filter(rule -> all.stream().noneMatch(table -> names(rule.table(), table)))
+                .filter(rule ->
+                        !rule.table().equals("*") && all.stream().noneMatch(table -> names(rule.table(), table)))
                 .toList();
     }
 

@@ -1,6 +1,10 @@
 package io.millrace.cdc.copy.plan;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A table as the source's catalog describes it. Stored in the target as JSON: components can be added, but not renamed.
@@ -87,7 +91,7 @@ public record SourceTable(
      *
      * @param file        changes when the table is rewritten, truncated or vacuumed in full
      * @param columns     changes with any ALTER of a column
-     * @param publication changes when the table leaves or joins the publication
+     * @param publication changes when the table leaves or joins the publication, or that is altered; 0 outside it
      */
     public record Storage(long file, long columns, long publication) {
 
@@ -97,6 +101,25 @@ public record SourceTable(
     /** The columns of a row in the log and in a snapshot, in order. */
     public List<Column> loggedColumns() {
         return columns.stream().filter(column -> column.logType() != null).toList();
+    }
+
+    /** Returns the generated columns whose expressions mention these columns, directly or not. Errs towards too many. */
+    Set<String> derivedFrom(List<String> names) {
+        Set<String> derived = new HashSet<>();
+        List<String> inputs = new ArrayList<>(names);
+        while (!inputs.isEmpty()) {
+            String input = inputs.removeLast();
+            Pattern mention = Pattern.compile("(?iu)(?<!\\w)(" + Pattern.quote(input.replace("`", "``")) + "|"
+                    + Pattern.quote(input.replace("\"", "\"\"")) + ")(?!\\w)");
+            for (Column column : columns) {
+                if (column.generated() != null
+                        && mention.matcher(column.generated()).find()
+                        && derived.add(column.name())) {
+                    inputs.add(column.name());
+                }
+            }
+        }
+        return derived;
     }
 
     public boolean hasRows() {

@@ -17,6 +17,7 @@ final class TableDesign {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
     private static final Pattern TEXT = Pattern.compile("('[^'\\\\]*+(?:''[^'\\\\]*+)*+')(::[a-z ]+)?");
     private static final Pattern NOW = Pattern.compile("(?i)now\\(\\)|current_timestamp(\\(\\d?\\))?");
+    private static final Pattern DEFERRABLE = Pattern.compile(" DEFERRABLE( INITIALLY DEFERRED)?$");
     private static final Pattern ACTION = Pattern.compile("ON (UPDATE|DELETE) (CASCADE|RESTRICT|NO ACTION|SET NULL)");
 
     private final Planner planner;
@@ -26,6 +27,7 @@ final class TableDesign {
     private final List<Mask> masks;
     private final TableName name;
     private final String alter;
+    private final Set<String> derivedFromHidden;
     private final Set<String> altered = new HashSet<>();
     private final List<TargetTable.Column> columns = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -38,6 +40,7 @@ final class TableDesign {
         this.sameKind = planner.source() == engine;
         this.table = table;
         this.masks = masks;
+        this.derivedFromHidden = planner.rules().derivedFromHidden(table);
         this.name = targetName(table.name());
         this.alter = "ALTER TABLE " + engine.quote(name) + " ";
     }
@@ -74,10 +77,18 @@ final class TableDesign {
     private void addColumn(SourceTable.Column column, int position, Mask mask) throws UnsupportedTableException {
         requireName(column.name());
         boolean inKey = table.key().contains(column.name());
+        boolean derived = derivedFromHidden.contains(column.name());
+        if (derived && !inKey && (position < 0 || mask.kind() == Mask.Kind.EXCLUDE)) {
+            altered.add(column.name());
+            warnings.add("generated column " + column.name()
+                    + " is not copied: it is computed from a column that is excluded or masked");
+            return;
+        }
         if (mask.kind() != Mask.Kind.NONE) {
             if (inKey) {
                 throw new UnsupportedTableException(
-                        "column " + column.name() + " is part of the key, so it cannot be excluded or masked");
+                        "column " + column.name() + (derived ? " is computed from a hidden column and" : "")
+                                + " is part of the key, so it cannot be excluded or masked");
             }
             altered.add(column.name());
             if (mask.kind() != Mask.Kind.EXCLUDE) {
@@ -102,7 +113,7 @@ final class TableDesign {
             return;
         }
         TargetType type = TargetType.of(column, inKey, planner.source(), engine);
-        boolean generates = sameKind && column.generated() != null && (position < 0 || !inKey);
+        boolean generates = sameKind && !derived && column.generated() != null && (position < 0 || !inKey);
         boolean mayBecomeNull = planner.rules().replaceInvalidValues()
                 && !inKey
                 && Set.of(Conversion.TEMPORAL, Conversion.ADD_UTC, Conversion.REMOVE_UTC)
@@ -256,14 +267,22 @@ final class TableDesign {
             // A child's check must have the name of its parent's.
             String constraintName =
                     definition != null && definition.startsWith("CHECK") ? engine.quote(constraint.name()) : own;
-            steps.add(new Step(
-                    description,
-                    phase,
-                    alter + "ADD CONSTRAINT " + constraintName + " "
-                            + (definition != null
-                                    ? definition
-                                    : (kind == Constraint.Kind.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ") + list),
-                    alter + "DROP CONSTRAINT IF EXISTS " + constraintName));
+            // A source transaction is written in several statements, between which a deferrable constraint may not
+            // hold.
+            boolean atCutover = definition != null
+                    && DEFERRABLE.matcher(definition).find()
+                    && table.hasRows()
+                    && table.lineage().bound() == null;
+            (atCutover ? foreignKeys : steps)
+                    .add(new Step(
+                            description,
+                            phase,
+                            alter + "ADD CONSTRAINT " + constraintName + " "
+                                    + (definition != null
+                                            ? definition
+                                            : (kind == Constraint.Kind.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ")
+                                                    + list),
+                            alter + "DROP CONSTRAINT IF EXISTS " + constraintName));
         }
     }
 

@@ -1,11 +1,12 @@
 package io.millrace.cdc.copy.plan;
 
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * A table as the copy creates it. Stored in the target as JSON: components can be added, but not renamed.
  *
- * @param foreignKeys added at cutover
+ * @param foreignKeys added at cutover; includes deferrable constraints
  * @param warnings    the features of the source table that this table lacks
  */
 public record TargetTable(
@@ -51,6 +52,11 @@ public record TargetTable(
     /** The columns that the copy writes, in the order of a target row. */
     public List<Column> writtenColumns() {
         return columns.stream().filter(column -> column.position() >= 0).toList();
+    }
+
+    /** Returns the columns at {@link #keyPositions}. */
+    public List<Column> keyColumns() {
+        return Arrays.stream(keyPositions()).mapToObj(writtenColumns()::get).toList();
     }
 
     /** Returns the key's positions in a target row; all positions if the table has no key. */

@@ -36,8 +36,16 @@ record TargetType(String sql, String baseType, Conversion conversion) {
         return switch (column.baseType()) {
             case "uuid", "inet4", "inet6" -> of("varchar(39)");
             case "json" -> of("longtext CHARACTER SET utf8mb4");
+            // These limits are in bytes, and the target's UTF-8 may need more than the source's character set.
+            case "tinytext" -> of(isUtf8(column) ? "tinytext" : "text");
+            case "text" -> of(isUtf8(column) ? "text" : "mediumtext");
+            case "mediumtext" -> of(isUtf8(column) ? "mediumtext" : "longtext");
             default -> new TargetType(column.type(), column.baseType(), Conversion.NONE);
         };
+    }
+
+    private static boolean isUtf8(SourceTable.Column column) {
+        return column.collation() != null && column.collation().startsWith("utf8");
     }
 
     private static TargetType toPostgres(SourceTable.Column column) throws UnsupportedTableException {

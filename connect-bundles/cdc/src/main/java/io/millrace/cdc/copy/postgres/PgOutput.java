@@ -3,10 +3,12 @@ package io.millrace.cdc.copy.postgres;
 import io.millrace.cdc.copy.log.Change.Operation;
 import io.millrace.cdc.copy.log.FrameBuilder;
 import io.millrace.cdc.copy.plan.Mask;
+import io.millrace.cdc.copy.plan.RowLimit;
 import io.millrace.cdc.copy.plan.Rules;
 import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TablePlan;
 import io.millrace.cdc.copy.plan.UnsupportedTableException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -15,6 +17,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Decodes version 1 of PostgreSQL's logical replication protocol ("Logical Replication Message Formats" in its manual).
@@ -38,7 +41,16 @@ final class PgOutput {
         this.ancestors = ancestors;
     }
 
+    /** @throws SQLException if the message is malformed; the frame then has no part of a row from it */
     void decode(ByteBuffer message, FrameBuilder frame) throws SQLException {
+        try {
+            dispatch(message, frame);
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new SQLException("the server sent a malformed replication message: " + e, e);
+        }
+    }
+
+    private void dispatch(ByteBuffer message, FrameBuilder frame) throws SQLException {
         byte type = message.get();
         switch (type) {
             case 'B' -> frame.begin(message.getLong());
@@ -93,7 +105,9 @@ final class PgOutput {
 
     private void change(Operation operation, ByteBuffer message, FrameBuilder frame) {
         Relation relation = relations.get(message.getInt());
-        if (relation.masks() == null) {
+        if (relation == null) {
+            throw new IllegalArgumentException("a change precedes the definition of its table");
+        } else if (relation.masks() == null || message.remaining() > RowLimit.BYTES) {
             frame.requestSnapshot(relation.id());
             return;
         }
@@ -107,6 +121,11 @@ final class PgOutput {
                 before = tuple(message, relation, new BitSet(0));
             }
         }
+        if ((after == null) != (operation == Operation.DELETE)
+                || (operation == Operation.DELETE && before == null)
+                || (operation == Operation.INSERT && (before != null || !omitted.isEmpty()))) {
+            throw new IllegalArgumentException("the rows do not fit the operation " + operation);
+        }
         // The old row contains the TOAST values of the replica identity in full.
         for (int i = omitted.nextSetBit(0); i >= 0 && before != null; i = omitted.nextSetBit(i + 1)) {
             if (relation.identity().get(i)) {
@@ -118,13 +137,18 @@ final class PgOutput {
     }
 
     private static String[] tuple(ByteBuffer message, Relation relation, BitSet omitted) {
-        String[] row = new String[message.getShort()];
+        String[] row = new String[relation.masks().size()];
+        if (message.getShort() != row.length) {
+            throw new IllegalArgumentException("a row does not have the " + row.length + " columns of its table");
+        }
         for (int i = 0; i < row.length; i++) {
             byte kind = message.get();
             if (kind == 't') {
                 row[i] = relation.masks().get(i).apply(text(message, message.getInt()));
             } else if (kind == 'u') {
                 omitted.set(i);
+            } else if (kind != 'n') {
+                throw new IllegalArgumentException("a value has the unknown kind " + kind);
             }
         }
         return row;
@@ -141,6 +165,7 @@ final class PgOutput {
     }
 
     private static String text(ByteBuffer message, int length) {
+        Objects.checkIndex(length, message.remaining() + 1);
         String text =
                 new String(message.array(), message.arrayOffset() + message.position(), length, StandardCharsets.UTF_8);
         message.position(message.position() + length);

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.common.config.ConfigException;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
 
@@ -26,6 +27,9 @@ public final class PostgresDatabase implements Database {
         SET xmloption = 'content'; SET standard_conforming_strings = on; SET array_nulls = on; SET search_path = ''; SET row_security = off; SET jit = off;
         SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET default_transaction_isolation = 'read committed'\
         """;
+
+    private static final List<String> FIXED_DRIVER_SETTINGS = List.of(
+            "binaryTransfer", "binaryTransferEnable", "preferQueryMode", "replication", "autosave", "stringtype");
 
     final boolean setsReplicaIdentity;
     private final String server;
@@ -41,6 +45,12 @@ public final class PostgresDatabase implements Database {
         Map<String, String> options = new HashMap<>(DatabaseUrl.parse(url));
         server = options.remove("database.hostname") + ":" + options.remove("database.port");
         database = options.remove("database.dbname");
+        for (String fixed : FIXED_DRIVER_SETTINGS) {
+            if (options.containsKey("driver." + fixed)) {
+                throw new ConfigException(
+                        "database.url may not set " + fixed + ", because a copy depends on its value; remove it");
+            }
+        }
         properties.putAll(Map.of(
                 "ApplicationName",
                 "Millrace copy",

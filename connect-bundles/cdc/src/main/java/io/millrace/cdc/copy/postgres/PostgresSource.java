@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.postgresql.replication.LogSequenceNumber;
@@ -52,6 +53,7 @@ final class PostgresSource implements Source {
                     "pg_enum",
                     "pg_type",
                     "pg_namespace",
+                    "pg_publication",
                     "pg_publication_rel",
                     "pg_sequence",
                     "pg_auth_members")
@@ -167,12 +169,35 @@ final class PostgresSource implements Source {
         if (published && !hasIdentity(tableId)) {
             return;
         }
+        if (published) {
+            removeFilters(tableId);
+        }
         String table = sql.text("""
             SELECT c.oid::regclass::text FROM pg_class c WHERE c.oid = ?::oid AND c.relkind = 'r'
               AND ? <> EXISTS (SELECT FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE r.prrelid = c.oid AND p.pubname = ?)\
             """, Long.parseLong(tableId), published, name);
         if (table != null) {
             sql.execute("ALTER PUBLICATION " + name + (published ? " ADD" : " DROP") + " TABLE ONLY " + table);
+        }
+    }
+
+    /** Undoes what somebody has altered in the publication, because it would hide changes. */
+    private void removeFilters(String tableId) throws SQLException {
+        if (sql.text(
+                        "SELECT 1 FROM pg_publication WHERE pubname = ? AND (pubviaroot OR NOT (pubinsert AND"
+                                + " pubupdate AND pubdelete AND pubtruncate))",
+                        name)
+                != null) {
+            sql.execute("ALTER PUBLICATION " + name
+                    + " SET (publish = 'insert, update, delete, truncate', publish_via_partition_root = false)");
+        }
+        // Through JSON, because these columns are new in PostgreSQL 15.
+        if (sql.text("""
+            SELECT 1 FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid
+            WHERE r.prrelid = ?::oid AND p.pubname = ?
+                AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL\
+            """, Long.parseLong(tableId), name) != null) {
+            publish(tableId, false);
         }
     }
 
@@ -196,7 +221,7 @@ final class PostgresSource implements Source {
      * synchronization.
      */
     @Override
-    public Snapshot snapshot(TableName only, Duration timeout) throws SQLException {
+    public Snapshot snapshot(Predicate<TableName> wanted, Duration timeout) throws SQLException {
         try (Sql replication = database.connect(connections, true);
                 Statement statement = replication.connection().createStatement()) {
             statement.setQueryTimeout((int) timeout.toSeconds());
@@ -242,7 +267,7 @@ final class PostgresSource implements Source {
     }
 
     @Override
-    public ChangeLog readLog(long position, Rules rules) throws SQLException {
+    public ChangeLog readLog(long position, long logId, Rules rules) throws SQLException {
         return new PostgresLog(
                 database.connect(connections, true),
                 name,

@@ -11,8 +11,9 @@ import io.millrace.cdc.copy.plan.TargetTable;
 import io.millrace.cdc.copy.plan.TargetTable.Phase;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
@@ -33,6 +35,7 @@ final class PostgresTarget implements Target {
 
     private static final Engine ENGINE = Engine.POSTGRESQL;
     private static final int COPY_BUFFER_BYTES = 64 * 1024;
+    private static final Pattern UNIQUE = Pattern.compile(" (UNIQUE|EXCLUDE|PRIMARY KEY) ");
     private static final String ARCHIVE = "millrace_dropped";
     /** An arbitrary advisory lock: IF NOT EXISTS fails when two sessions create the same object at once. */
     private static final String SERIALIZE = "SELECT pg_advisory_xact_lock(7883950202137043813)";
@@ -44,7 +47,10 @@ final class PostgresTarget implements Target {
         // Operators of extension types, and unqualified names in the user's triggers, need the usual search path. Rows
         // are only ever looked up by key.
         sql.execute(
-                "RESET search_path; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off");
+                "RESET search_path; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off;"
+                        + " SET work_mem = '32MB'");
+        // A plan for a table that was small would be reused while it grows.
+        sql.execute("SET plan_cache_mode = force_custom_plan");
         sql.connection().setAutoCommit(false);
     }
 
@@ -106,6 +112,17 @@ final class PostgresTarget implements Target {
     }
 
     @Override
+    public void limitLockWaits(Duration timeout) throws SQLException {
+        sql.execute("SET lock_timeout = " + timeout.toMillis());
+        commit();
+    }
+
+    @Override
+    public void reserve(TableName table) {
+        // DDL is transactional, so checking the owner before the commit is enough.
+    }
+
+    @Override
     public void prepare(TargetTable table) throws SQLException {
         sql.text(SERIALIZE);
         create(table.dependencies());
@@ -126,7 +143,24 @@ final class PostgresTarget implements Target {
                 sql.execute(dependency.create());
             } else if (dependency.kind() == Dependency.Kind.ENUM) {
                 addLabels(dependency);
+            } else if (dependency.kind() == Dependency.Kind.TYPE
+                    && dependency.create().startsWith("CREATE TYPE")) {
+                requireSameDefinition(dependency);
             }
+        }
+    }
+
+    /** A composite value is a list without names, so other attributes would silently get the wrong values. */
+    private void requireSameDefinition(Dependency type) throws SQLException {
+        sql.execute("SET LOCAL search_path = ''");
+        List<Dependency> present =
+                new PostgresTypes(sql).dependencies(Long.parseLong(sql.text("SELECT to_regtype(?)::oid", type.name())));
+        sql.execute("SET LOCAL search_path TO DEFAULT");
+        if (!present.contains(type)) {
+            throw new SQLException(
+                    "the target's type " + type.name() + " differs from the source's; change it to match "
+                            + type.create(),
+                    "42804");
         }
     }
 
@@ -311,7 +345,7 @@ final class PostgresTarget implements Target {
     @Override
     public int delete(TargetTable table, Collection<List<String>> keys) throws SQLException {
         String name = ENGINE.quote(table.name());
-        List<TargetTable.Column> key = keyColumns(table);
+        List<TargetTable.Column> key = table.keyColumns();
         if (table.key().isEmpty()) {
             // Compare as text: not every type has an equality operator, and 1.0 equals 1.00.
             String equal = key.stream()
@@ -334,8 +368,7 @@ final class PostgresTarget implements Target {
             int column = i;
             arrays[i] = keys.stream().map(values -> values.get(column)).toArray(String[]::new);
             aliases.add("k" + i);
-            equal.add("t." + ENGINE.quote(key.get(i).name()) + " = k.k" + i + "::"
-                    + key.get(i).type());
+            equal.add("t." + ENGINE.quote(key.get(i).name()) + " = k.k" + i + cast(key.get(i)));
         }
         return sql.update(
                 "DELETE FROM ONLY " + name + " t USING unnest("
@@ -344,13 +377,58 @@ final class PostgresTarget implements Target {
                 arrays);
     }
 
+    /** Another unique constraint could be violated for a moment, and an identity column may refuse an UPDATE. */
+    @Override
+    public boolean canUpdate(TargetTable table) {
+        return !table.key().isEmpty()
+                && table.steps().stream()
+                        .noneMatch(step -> step.phase() == Phase.AFTER_ROWS
+                                ? UNIQUE.matcher(step.sql()).find()
+                                : step.sql().contains(" ADD GENERATED ALWAYS")
+                                        && table.key().stream()
+                                                .noneMatch(column ->
+                                                        step.description().equals("identity of " + column)));
+    }
+
+    @Override
+    public int update(TargetTable table, BitSet omitted, List<String[]> rows) throws SQLException {
+        List<TargetTable.Column> columns = table.writtenColumns();
+        List<String[]> arrays = new ArrayList<>();
+        StringJoiner aliases = new StringJoiner(", ");
+        StringJoiner assignments = new StringJoiner(", ");
+        StringJoiner order = new StringJoiner(", ");
+        StringJoiner equal = new StringJoiner(" AND ");
+        for (int i = omitted.nextClearBit(0); i < columns.size(); i = omitted.nextClearBit(i + 1)) {
+            String[] values = new String[rows.size()];
+            for (int row = 0; row < values.length; row++) {
+                values[row] = rows.get(row)[i];
+            }
+            arrays.add(values);
+            aliases.add("v" + i);
+            String term = ENGINE.quote(columns.get(i).name()) + " = v.v" + i + cast(columns.get(i));
+            if (table.key().contains(columns.get(i).name())) {
+                equal.add("t." + term);
+                order.add("v" + i + cast(columns.get(i)));
+            } else {
+                assignments.add(term);
+            }
+        }
+        String name = ENGINE.quote(table.name());
+        // In the key's order, consecutive rows tend to share index and table pages.
+        String values = "(SELECT * FROM unnest(" + String.join(", ", Collections.nCopies(arrays.size(), "?::text[]"))
+                + ") u(" + aliases + ") ORDER BY " + order + ") v WHERE " + equal;
+        return assignments.length() == 0
+                ? Integer.parseInt(sql.text("SELECT count(*) FROM ONLY " + name + " t, " + values, arrays.toArray()))
+                : sql.update("UPDATE ONLY " + name + " t SET " + assignments + " FROM " + values, arrays.toArray());
+    }
+
     @Override
     public String[] find(TargetTable table, List<String> key) throws SQLException {
         List<String> columns = names(table.writtenColumns());
         List<String[]> rows = sql.list(
                 "SELECT " + ENGINE.quote(columns) + " FROM ONLY " + ENGINE.quote(table.name()) + " WHERE "
-                        + keyColumns(table).stream()
-                                .map(column -> ENGINE.quote(column.name()) + " = ?::text::" + column.type())
+                        + table.keyColumns().stream()
+                                .map(column -> ENGINE.quote(column.name()) + " = ?::text" + cast(column))
                                 .collect(Collectors.joining(" AND ")),
                 found -> {
                     String[] row = new String[columns.size()];
@@ -405,10 +483,9 @@ final class PostgresTarget implements Target {
         }
     }
 
-    private static List<TargetTable.Column> keyColumns(TargetTable table) {
-        return Arrays.stream(table.keyPositions())
-                .mapToObj(table.writtenColumns()::get)
-                .toList();
+    /** An explicit cast to {@code varchar(n)} would cut a value that is too long. */
+    private static String cast(TargetTable.Column column) {
+        return "::" + (column.baseType().equals("varchar") ? "varchar" : column.type());
     }
 
     private static List<String> names(List<TargetTable.Column> columns) {
