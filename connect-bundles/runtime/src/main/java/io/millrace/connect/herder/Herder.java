@@ -1,5 +1,6 @@
 package io.millrace.connect.herder;
 
+import io.millrace.connect.config.CopyDefaults;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.plugin.Plugin;
@@ -154,6 +155,9 @@ public final class Herder implements AutoCloseable {
             HostedConnector existing = connectors.get(name);
             if (existing != null && !mayExist) {
                 throw new HttpError(409, "Connector " + name + " already exists");
+            }
+            if (existing != null && host != null && CopyDefaults.isCopy(named) != CopyDefaults.isCopy(config(name))) {
+                throw new HttpError(400, "connector " + name + " cannot change to or from a database copy in a group of nodes; delete it first");
             }
             configs.putConfig(name, named);
             if (existing != null) {

@@ -1,5 +1,6 @@
 package io.millrace.connect.herder;
 
+import io.millrace.connect.config.CopyDefaults;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.catalog.Isolated;
@@ -54,7 +55,8 @@ final class HostedConnector {
         this.operations = new Operations(name);
         this.restarts = new Restarts(node.settings().restarts());
         this.topics = new ActiveTopics(node.statuses(), name);
-        this.execution = new ConnectorExecution(node, configs, host, name, topics);
+        // The tasks of a copy share state, and its status is read where the connector runs.
+        this.execution = new ConnectorExecution(node, configs, CopyDefaults.isCopy(raw) ? null : host, name, topics);
     }
 
     String name() {

@@ -4,6 +4,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.SharedWork;
 import io.millrace.api.cluster.SharedWork.Part;
 import io.millrace.api.plugin.Plugin;
+import io.millrace.connect.config.CopyDefaults;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.ConnectorConfigs.TaskSet;
 import io.millrace.connect.task.TaskCounters;
@@ -110,6 +111,8 @@ public final class TaskHost implements AutoCloseable {
     /** The monitor is also held while a plugin is replaced, so no task starts during the replacement. */
     private synchronized void reconcile() {
         Map<String, TaskSet> sets = configs.wanted();
+        // The leader runs the tasks of a copy itself.
+        sets.values().removeIf(set -> set.settings().stream().anyMatch(CopyDefaults::isCopy));
         work.plan(parts(sets));
         Set<Part> assigned = new HashSet<>(work.own());
         assigned.removeIf(
