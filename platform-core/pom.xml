@@ -12,6 +12,7 @@
     <module>kafka-api</module>
     <module>kernel</module>
     <module>remote</module>
+    <module>schemas</module>
     <module>console</module>
   </modules>
 </project>

@@ -17,6 +17,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kernel</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-schemas</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-console</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-remote</artifactId></dependency>
@@ -277,6 +278,17 @@
               <outputDirectory>${folder}/system/50-streams</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-streams</artifactId><version>${project.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>system-55-schemas</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${folder}/system/55-schemas</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-schemas</artifactId><version>${project.version}</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

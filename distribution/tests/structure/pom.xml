@@ -17,6 +17,9 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
+      <groupId>io.millrace</groupId><artifactId>millrace-schemas</artifactId><scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.millrace</groupId><artifactId>millrace-console</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>

@@ -56,6 +56,7 @@
     <extract to="osgi-NOTICE.txt" jars="system/*/org.osgi.*.jar"/>
     <extract to="plexus-utils-parts-LICENSE.txt" jars="lib/maven/plexus-utils-*.jar" entries="licenses/.+"/>
 
+    <extract-one to="avro-NOTICE.txt" jar="system/*/millrace-schemas-*.jar" entry="META-INF/NOTICE"/>
     <extract-one to="checker-qual-LICENSE.txt" jar="lib/capture/checker-qual-*.jar" entry="META-INF/LICENSE.txt"/>
     <extract-one to="commons-net-NOTICE.txt" dir="${sources}" jar="kafka-clients-*.jar" entry="META-INF/NOTICE.txt"/>
     <extract-one to="felix-scr-LICENSE.txt" jar="system/*/org.apache.felix.scr-*.jar" entry="META-INF/LICENSE"/>

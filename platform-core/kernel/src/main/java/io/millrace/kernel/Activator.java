@@ -18,6 +18,7 @@ import io.millrace.kernel.http.AnonymousAccessCheck;
 import io.millrace.kernel.http.HttpListener.Door;
 import io.millrace.kernel.http.PublicUrl;
 import io.millrace.kernel.http.ScatterGather;
+import io.millrace.kernel.http.SchemasListener;
 import io.millrace.kernel.http.WorkerRest;
 import io.millrace.kernel.metrics.Metrics;
 import io.millrace.kernel.plugin.HotDeploy;
@@ -70,6 +71,8 @@ public final class Activator implements BundleActivator {
     private HttpListener http;
     /** Null unless the settings of a Kafka Connect worker shape the REST interface. */
     private WorkerRest worker;
+    /** Null unless the schema registry has a port of its own. */
+    private HttpListener schemas;
     private LivePlugins plugins;
     private HotDeploy deploy;
     private StatusResource status;
@@ -88,11 +91,16 @@ public final class Activator implements BundleActivator {
         Access access = rules == null ? null : context.getService(rules);
         worker = access == null ? WorkerRest.of(context, config) : null;
         Door door = worker == null ? door(config, access) : worker.door();
-        AnonymousAccessCheck open = AnonymousAccessCheck.of(config, access != null, door.entrance().isSecured() || worker != null && worker.authenticates());
+        boolean isAuthenticated = door.entrance().isSecured() || worker != null && worker.authenticates();
+        AnonymousAccessCheck open = AnonymousAccessCheck.of(config, access != null, isAuthenticated);
         http = HttpListener.open(context, config.get("http.listen"), config.getLong("http.body.max.bytes"), door);
         LOG.info("REST interface at {}{}", http.address().contains("://") ? "" : "http://", http.address());
         if (worker != null) {
             worker.openExtraListeners(config.getLong("http.body.max.bytes"));
+        }
+        if (!config.get(SchemasListener.KEY).isEmpty()) {
+            schemas = SchemasListener.open(context, config, door, isAuthenticated);
+            LOG.info("schema registry also at {}", schemas.address());
         }
 
         Path folder = config.data().resolve("plugins");
@@ -156,6 +164,9 @@ public final class Activator implements BundleActivator {
             membership.close();
         }
         http.close();
+        if (schemas != null) {
+            schemas.close();
+        }
         if (worker != null) {
             worker.close();
         }

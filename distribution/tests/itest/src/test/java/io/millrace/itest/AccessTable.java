@@ -89,6 +89,7 @@ final class AccessTable {
     AccessTable(SecuredNode node, Setting setting) throws Exception {
         this.node = node;
         this.setting = setting;
+        names.put("subject", "orders-value");
         node.addUser(NOBODY, "");
         node.addUser(MONITOR, "");
         node.addUser(READER, setting == Setting.NO_AUTHORIZER ? "" : ", \"read\": [\"orders\"]");

@@ -81,6 +81,7 @@ class RoutesTest {
                         "ClusterJobsResource",
                         "ConnectRest",
                         "Doorkeeper",
+                        "LazyRegistry",
                         "LazyResource",
                         "MetricsResource",
                         "PageData",

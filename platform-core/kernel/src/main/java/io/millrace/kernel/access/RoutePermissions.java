@@ -14,7 +14,7 @@ public final class RoutePermissions {
     public enum Permission {
         /** Needs no authentication. */
         NONE(null),
-        /** Any authenticated user. The route acts as that user's Kafka client, so the broker authorizes it. */
+        /** Any authenticated user. The route applies that user's ACLs on topics and groups. */
         AUTHENTICATED(null),
         /** Read status and metrics. */
         VIEW("DESCRIBE"),
@@ -166,8 +166,22 @@ public final class RoutePermissions {
                             "GET /users",
                             "PUT /users/*",
                             "DELETE /users/*"),
-                    // The console's data and the REST proxy use Kafka clients that act as the caller.
-                    Stream.of("/console/data/**", "/v3/**", "/topics/**", "/consumers/**", "/brokers/**")
+                    // The console's data and the REST proxy use Kafka clients that act as the caller. The schema
+                    // registry
+                    // checks the ACLs of each subject's topic.
+                    Stream.of(
+                                    "/console/data/**",
+                                    "/v3/**",
+                                    "/topics/**",
+                                    "/consumers/**",
+                                    "/brokers/**",
+                                    "/subjects/**",
+                                    "/schemas/**",
+                                    "/compatibility/**",
+                                    "/config/**",
+                                    "/mode/**",
+                                    "/contexts/**",
+                                    "/associations/**")
                             .flatMap(path -> Stream.of("GET", "POST", "PUT", "DELETE")
                                     .map(method -> new Route(method, path, "", Permission.AUTHENTICATED)))
                             .toList())

@@ -1,0 +1,121 @@
+package io.millrace.itest;
+
+import static io.millrace.itest.RegistryClient.numbered;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.Suite;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several nodes that register schemas at once, while one of them is killed. */
+@Tag(Suite.FAULTS)
+class SchemaRegistryFaultsIT {
+
+    private static final int NODES = 3;
+    private static final int SCHEMAS_PER_NODE = 8;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    @TempDir
+    private Path directory;
+
+    private final List<Millrace> nodes = new CopyOnWriteArrayList<>();
+    private final Map<Integer, String> acknowledged = new ConcurrentHashMap<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Millrace::close);
+    }
+
+    @Test
+    void noIdIsLostOrAssignedTwice() throws Exception {
+        nodes.add(Millrace.start(data(0)));
+        register(0, 0);
+        for (int i = 1; i < NODES; i++) {
+            nodes.add(Millrace.start(data(i), "--join", nodes.getFirst().bootstrap()));
+        }
+        nodes.getFirst()
+                .await(
+                        "three replicas of the topics",
+                        TIMEOUT,
+                        () -> isFullyReplicated("_schemas") && isFullyReplicated("__transaction_state"));
+
+        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> results = IntStream.range(0, NODES)
+                    .<Future<?>>mapToObj(node -> writers.submit(() -> {
+                        for (int i = 1; i <= SCHEMAS_PER_NODE; i++) {
+                            register(node, node * SCHEMAS_PER_NODE + i);
+                        }
+                        return null;
+                    }))
+                    .toList();
+            nodes.getLast().await("some schemas", TIMEOUT, () -> acknowledged.size() > SCHEMAS_PER_NODE);
+            // The first node has led the topic since it was alone.
+            nodes.getFirst().kill();
+            int before = acknowledged.size();
+            nodes.getLast().await("a write without the first node", TIMEOUT, () -> acknowledged.size() > before + 1);
+            nodes.set(0, Millrace.startOn(nodes.getFirst().kafkaPort(), data(0)));
+            for (Future<?> result : results) {
+                result.get();
+            }
+        }
+
+        assertThat(acknowledged).hasSize(NODES * SCHEMAS_PER_NODE + 1);
+        for (Millrace node : nodes) {
+            for (Map.Entry<Integer, String> entry : acknowledged.entrySet()) {
+                assertThat(RegistryClient.of(node).schema(entry.getKey())).isEqualTo(entry.getValue());
+            }
+        }
+    }
+
+    private Path data(int node) {
+        return directory.resolve("data-" + node);
+    }
+
+    /** Retries like a client, until the node acknowledges the schema. */
+    private void register(int node, int number) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            try {
+                int id = new RegistryClient(nodes.get(node)).register("subject-" + number, "AVRO", numbered(number));
+                assertThat(acknowledged.put(id, numbered(number)))
+                        .as("the earlier schema with id %d", id)
+                        .isNull();
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Pause.aMoment();
+            }
+        }
+    }
+
+    private boolean isFullyReplicated(String topic) {
+        try {
+            return nodes.getFirst()
+                    .get("/topics/" + topic + "/partitions")
+                    .valueStream()
+                    .allMatch(partition -> partition
+                                    .get("replicas")
+                                    .valueStream()
+                                    .filter(replica -> replica.get("in_sync").asBoolean())
+                                    .count()
+                            == NODES);
+        } catch (IOException | InterruptedException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.schemas;
+
+import io.millrace.api.broker.Access;
+import io.millrace.api.broker.Broker;
+import io.millrace.api.broker.Identity;
+import io.millrace.api.config.NodeConfig;
+import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
+import io.millrace.api.http.HttpResource;
+import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.api.schema.SchemaRegistry;
+import io.millrace.schemas.connect.AvroConverter;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+/** Opens the registry on its first use, so that an unused one costs no startup time, threads or memory. Thread-safe. */
+final class LazyRegistry implements HttpResource, SchemaRegistry, AutoCloseable {
+
+    /** Serializers ask for {@code associations} first, and carry on only after a 404. */
+    private static final Set<String> PATHS =
+            Set.of("subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations");
+
+    private final BundleContext context;
+    /** Written under the monitor, which also guards {@code isClosed}. */
+    private volatile LocalRegistry registry;
+
+    private boolean isClosed;
+
+    LazyRegistry(BundleContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Set<String> paths() {
+        return PATHS;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws IOException {
+        return open().restApi().handle(call);
+    }
+
+    @Override
+    public Optional<RegisteredSchema> byId(Identity caller, int id) {
+        return open().byId(caller, id);
+    }
+
+    @Override
+    public RegisteredSchema version(Identity caller, String subject, int version) {
+        return open().version(caller, subject, version);
+    }
+
+    @Override
+    public RegisteredSchema register(Identity caller, String subject, String type, String schema) {
+        return open().register(caller, subject, type, schema);
+    }
+
+    @Override
+    public <C> C newAvroConverter(Class<C> converterInterface) {
+        return converterInterface.cast(new AvroConverter(() -> open().client()));
+    }
+
+    private LocalRegistry open() {
+        LocalRegistry opened = registry;
+        return opened == null ? openOnce() : opened;
+    }
+
+    private synchronized LocalRegistry openOnce() {
+        if (registry == null) {
+            Broker broker = service(Broker.class);
+            if (broker == null || isClosed) {
+                throw new HttpError(503, "the broker is starting or stopping; try again in a moment");
+            }
+            registry = LocalRegistry.open(broker, service(Access.class), NodeConfig.of(context));
+        }
+        return registry;
+    }
+
+    private <S> S service(Class<S> type) {
+        ServiceReference<S> reference = context.getServiceReference(type);
+        return reference == null ? null : context.getService(reference);
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (registry != null) {
+            registry.close();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Maps subjects to the ACLs of their topics. */
+package io.millrace.schemas.access;

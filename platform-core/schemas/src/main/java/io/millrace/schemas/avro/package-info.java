@@ -1,0 +1,2 @@
+/** Avro schemas and data. */
+package io.millrace.schemas.avro;

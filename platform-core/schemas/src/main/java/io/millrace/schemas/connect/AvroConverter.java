@@ -1,0 +1,143 @@
+package io.millrace.schemas.connect;
+
+import io.millrace.api.schema.WireFormat;
+import io.millrace.schemas.avro.AvroSchema;
+import io.millrace.schemas.format.InvalidDataException;
+import io.millrace.schemas.format.ParsedSchema;
+import io.millrace.schemas.format.SchemaType;
+import io.millrace.schemas.registry.Registration;
+import io.millrace.schemas.registry.RegistryException;
+import io.millrace.schemas.registry.SchemaSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.storage.Converter;
+
+/** Converts between Connect data and Avro with a schema id. For one task, on one thread at a time. */
+public final class AvroConverter implements Converter {
+
+    private static final int MAX_CACHED_SCHEMAS = 1000;
+    /** Outlasts a broker's failover, so that {@code errors.tolerance=all} does not skip records because of one. */
+    private static final int MAX_ATTEMPTS = 8;
+
+    private record TopicSchema(String topic, Schema schema) {}
+
+    private record Output(Schema schema, int id, ConnectToAvro writer) {}
+
+    private final Supplier<SchemaClient> builtIn;
+    private final Map<TopicSchema, Output> outputs = new HashMap<>();
+    /** Spares a topic's records the comparison of schemas while they share one instance. */
+    private final Map<String, Output> lastOutputs = new HashMap<>();
+
+    private final Map<Integer, AvroToConnect> inputs = new HashMap<>();
+    private ConverterSettings settings;
+    private Supplier<SchemaClient> registry;
+
+    /** @param builtIn returns the client of this node's registry */
+    public AvroConverter(Supplier<SchemaClient> builtIn) {
+        this.builtIn = builtIn;
+    }
+
+    @Override
+    public void configure(Map<String, ?> values, boolean isKey) {
+        settings = new ConverterSettings(values, isKey);
+        SchemaClient remote =
+                settings.urls().isEmpty() ? null : new RestSchemaClient(settings.urls(), settings.userInfo());
+        registry = remote == null ? builtIn : () -> remote;
+    }
+
+    @Override
+    public byte[] fromConnectData(String topic, Schema schema, Object value) {
+        if (value == null) {
+            return null;
+        }
+        if (schema == null) {
+            throw new DataException(
+                    "a record for topic " + topic + " has no schema, which Avro requires; use JsonConverter for it");
+        }
+        Output output = lastOutputs.get(topic);
+        if (output == null || output.schema() != schema) {
+            Output known = cached(outputs, new TopicSchema(topic, schema), this::register);
+            output = new Output(schema, known.id(), known.writer());
+            lastOutputs.put(topic, output);
+        }
+        return WireFormat.frame(output.id(), output.writer().encode(value));
+    }
+
+    private Output register(TopicSchema key) {
+        ConnectToAvro writer = new ConnectToAvro(key.schema(), settings.keepsNulls());
+        Registration registration = new Registration(
+                settings.subject(key.topic(), writer.name()),
+                new SchemaSource(SchemaType.AVRO, writer.schemaText(), List.of()),
+                settings.normalizes(),
+                0,
+                0);
+        int id = withRetries(
+                client -> settings.registers() ? client.register(registration) : client.lookUp(registration));
+        return new Output(key.schema(), id, writer);
+    }
+
+    @Override
+    public SchemaAndValue toConnectData(String topic, byte[] bytes) {
+        if (bytes == null) {
+            return SchemaAndValue.NULL;
+        }
+        int id = WireFormat.schemaId(bytes)
+                .orElseThrow(() -> new DataException("a record of topic " + topic
+                        + " does not begin with a schema id; it was not written with a schema registry"));
+        try {
+            return cached(inputs, id, this::fetch).decode(WireFormat.payload(bytes));
+        } catch (InvalidDataException e) {
+            throw new DataException("schema " + id + ": " + e.getMessage(), e);
+        }
+    }
+
+    private AvroToConnect fetch(int id) {
+        ParsedSchema schema = withRetries(client -> client.byId(id))
+                .orElseThrow(() -> new DataException("schema " + id + " does not exist"));
+        if (schema instanceof AvroSchema avro) {
+            return new AvroToConnect(avro);
+        }
+        throw new DataException("schema " + id + " has the type " + schema.type() + ", not AVRO");
+    }
+
+    private static <K, V> V cached(Map<K, V> cache, K key, Function<K, V> load) {
+        if (cache.size() >= MAX_CACHED_SCHEMAS && !cache.containsKey(key)) {
+            cache.clear();
+        }
+        return cache.computeIfAbsent(key, load);
+    }
+
+    private <T> T withRetries(Function<SchemaClient, T> call) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call.apply(registry.get());
+            } catch (RegistryException e) {
+                if (e.code().status() < 500) {
+                    throw new DataException(e.getMessage(), e);
+                }
+                if (attempt == MAX_ATTEMPTS) {
+                    throw new RetriableException("the schema registry is unavailable: " + e.getMessage(), e);
+                }
+                pause(Duration.ofMillis(100L << attempt));
+            }
+        }
+    }
+
+    private static void pause(Duration duration) {
+        try {
+            Thread.sleep(duration);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConnectException("interrupted while waiting for the schema registry", e);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.millrace.schemas.format;
+
+import io.millrace.api.schema.JsonStyle;
+import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.api.schema.WireFormat;
+
+/** A parsed schema with its id, which is all that it takes to read and write records. */
+public record IdentifiedSchema(int id, ParsedSchema schema) implements RegisteredSchema {
+
+    @Override
+    public String type() {
+        return schema.type().name();
+    }
+
+    @Override
+    public byte[] toJson(byte[] serialized, JsonStyle style) {
+        return Json.bytes(schema.decode(WireFormat.payload(serialized), style));
+    }
+
+    @Override
+    public byte[] fromJson(byte[] json, JsonStyle style) {
+        return WireFormat.frame(id, schema.encode(Json.parse(json), style));
+    }
+}

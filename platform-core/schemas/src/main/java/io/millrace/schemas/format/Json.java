@@ -1,0 +1,73 @@
+package io.millrace.schemas.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** JSON with bounded nesting, whose numbers keep all their digits. */
+public final class Json {
+
+    /** Keeps the recursive algorithms on schemas and data far from the end of a thread's stack. */
+    public static final int MAX_DEPTH = 200;
+
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(MAX_DEPTH)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+    private Json() {}
+
+    public static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    public static ArrayNode array() {
+        return MAPPER.createArrayNode();
+    }
+
+    /** @throws InvalidDataException unless the bytes are exactly one JSON value */
+    public static JsonNode parse(byte[] bytes) {
+        return parse(ByteBuffer.wrap(bytes));
+    }
+
+    /** @throws InvalidDataException unless the remaining bytes are exactly one JSON value */
+    public static JsonNode parse(ByteBuffer bytes) {
+        try {
+            JsonNode value = MAPPER.readTree(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+            if (value.isMissingNode()) {
+                throw new InvalidDataException("invalid JSON: it is empty");
+            }
+            return value;
+        } catch (IOException e) {
+            String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+            throw new InvalidDataException("invalid JSON: " + reason, e);
+        }
+    }
+
+    /** @throws InvalidDataException unless the text is exactly one JSON value */
+    public static JsonNode parse(String text) {
+        return parse(text.getBytes(UTF_8));
+    }
+
+    public static byte[] bytes(JsonNode value) {
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a tree is always valid JSON", e);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.millrace.schemas.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.schema.JsonStyle;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** A valid schema with its references resolved. Immutable and thread-safe. */
+public interface ParsedSchema {
+
+    SchemaType type();
+
+    /** Returns the text to store: compact JSON, or a {@code .proto} file with its comments. */
+    String text();
+
+    /**
+     * Returns the schema as the REST API's {@code format} parameter requests it. Formats of other languages yield
+     * {@link #text}.
+     */
+    default String text(TextFormat format) {
+        return text();
+    }
+
+    /**
+     * Whether registering this schema would repeat {@code stored}, which has the same type and references.
+     *
+     * @param normalize whether to ignore differences without meaning, such as the order of JSON members
+     */
+    boolean isSameAs(ParsedSchema stored, boolean normalize);
+
+    /**
+     * Explains why this schema cannot read all data of {@code writer}, which has the same type.
+     *
+     * @return one message per incompatibility, naming the field and the change; empty if there is none
+     */
+    List<String> problemsReading(ParsedSchema writer, Roles roles);
+
+    /**
+     * Deserializes the bytes that follow the schema id of a record.
+     *
+     * @throws InvalidDataException if they were not written with this schema
+     */
+    JsonNode decode(ByteBuffer payload, JsonStyle style);
+
+    /**
+     * Serializes a value to the bytes that follow the schema id of a record.
+     *
+     * @throws InvalidDataException if the value violates this schema
+     */
+    byte[] encode(JsonNode value, JsonStyle style);
+}

@@ -1,0 +1,2 @@
+/** What the registry needs from a schema language. */
+package io.millrace.schemas.format;

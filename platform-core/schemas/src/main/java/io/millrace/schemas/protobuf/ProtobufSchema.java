@@ -1,0 +1,143 @@
+package io.millrace.schemas.protobuf;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.millrace.api.schema.JsonStyle;
+import io.millrace.schemas.format.InvalidDataException;
+import io.millrace.schemas.format.InvalidSchemaException;
+import io.millrace.schemas.format.Json;
+import io.millrace.schemas.format.ParsedSchema;
+import io.millrace.schemas.format.Roles;
+import io.millrace.schemas.format.SchemaType;
+import io.millrace.schemas.format.TextFormat;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** A {@code .proto} file. A record names its message type; encoding uses the file's first message. */
+public final class ProtobufSchema implements ParsedSchema {
+
+    /** Every {@code .proto} file that declares anything has a character outside this alphabet. */
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]++={0,2}");
+
+    private final String text;
+    private final ProtoFile file;
+    private final boolean wasSerialized;
+
+    private ProtobufSchema(String text, ProtoFile file, boolean wasSerialized) {
+        this.text = text;
+        this.file = file;
+        this.wasSerialized = wasSerialized;
+    }
+
+    /**
+     * @param text a {@code .proto} file or, as Confluent's Python and Node.js clients send it, a {@code FileDescriptorProto} in Base64
+     * @param imports the texts of the referenced files by import path
+     * @throws InvalidSchemaException if the schema is invalid
+     */
+    public static ProtobufSchema parse(String text, Map<String, String> imports) {
+        boolean isSerialized = BASE64.matcher(text).matches();
+        String source = isSerialized ? ProtoPrinter.print(deserialize(text)) : text;
+        return new ProtobufSchema(source, new ProtoLinker(imports).link(source), isSerialized);
+    }
+
+    private static FileDescriptorProto deserialize(String base64) {
+        try {
+            return FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new InvalidSchemaException("it is neither a .proto file nor a FileDescriptorProto in Base64", e);
+        }
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.PROTOBUF;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    @Override
+    public String text(TextFormat format) {
+        return format == TextFormat.SERIALIZED
+                ? Base64.getEncoder().encodeToString(file.qualified().toByteArray())
+                : text;
+    }
+
+    /**
+     * Always normalizes, because a client has only the compiled form of the file that somebody else registered as text.
+     * Custom options count unless they were lost with the conversion from a descriptor.
+     */
+    @Override
+    public boolean isSameAs(ParsedSchema stored, boolean normalize) {
+        ProtoFile other = ((ProtobufSchema) stored).file;
+        return file.normalized().equals(other.normalized())
+                && (wasSerialized || file.customOptions().equals(other.customOptions()));
+    }
+
+    @Override
+    public List<String> problemsReading(ParsedSchema writer, Roles roles) {
+        return ProtobufCompatibility.problems(file.descriptor(), ((ProtobufSchema) writer).file.descriptor(), roles);
+    }
+
+    /**
+     * Deserializes the bytes that follow the schema id of a record.
+     *
+     * @throws InvalidDataException if they were not written with this schema
+     */
+    public DynamicMessage readMessage(ByteBuffer payload) {
+        return MessageFraming.read(file.descriptor(), payload);
+    }
+
+    @Override
+    public JsonNode decode(ByteBuffer payload, JsonStyle style) {
+        JsonFormat.Printer printer = JsonFormat.printer()
+                .usingTypeRegistry(types())
+                .omittingInsignificantWhitespace()
+                .alwaysPrintFieldsWithNoPresence();
+        DynamicMessage message = readMessage(payload);
+        try {
+            return Json.parse(
+                    (style == JsonStyle.READABLE ? printer.preservingProtoFieldNames() : printer).print(message));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new InvalidDataException("the Protobuf data has no JSON form: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public byte[] encode(JsonNode value, JsonStyle style) {
+        DynamicMessage.Builder message = DynamicMessage.newBuilder(firstMessage());
+        try {
+            JsonFormat.parser().usingTypeRegistry(types()).merge(value.toString(), message);
+        } catch (InvalidProtocolBufferException e) {
+            throw new InvalidDataException(e.getMessage(), e);
+        }
+        if (!message.isInitialized()) {
+            throw new InvalidDataException("the fields " + message.findInitializationErrors() + " are required");
+        }
+        return MessageFraming.writeFirst(message.build());
+    }
+
+    /** @throws InvalidDataException if the file declares no message */
+    public Descriptor firstMessage() {
+        if (file.descriptor().getMessageTypes().isEmpty()) {
+            throw new InvalidDataException("the schema declares no message");
+        }
+        return file.descriptor().getMessageTypes().getFirst();
+    }
+
+    /** The types that a {@code google.protobuf.Any} may hold. */
+    private JsonFormat.TypeRegistry types() {
+        return JsonFormat.TypeRegistry.newBuilder()
+                .add(file.descriptor().getMessageTypes())
+                .build();
+    }
+}

@@ -1,0 +1,29 @@
+package io.millrace.schemas.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.schemas.registry.RegistryState;
+import io.millrace.schemas.registry.SchemaParser;
+import io.millrace.schemas.registry.SubjectVersion;
+
+/** Renders a version with its schema in the {@code format} that the request names. */
+record SchemaViews(SchemaParser parser) {
+
+    ObjectNode version(RegistryState state, SubjectVersion version, Request request) {
+        ObjectNode json = version.toJson().put("schema", text(state, version, request));
+        return version.deleted() ? json.put("deleted", true) : json;
+    }
+
+    /** Returns a response body that is the schema itself. */
+    JsonNode bare(RegistryState state, SubjectVersion version, Request request) {
+        return JsonNodeFactory.instance.rawValueNode(new RawValue(text(state, version, request)));
+    }
+
+    private String text(RegistryState state, SubjectVersion version, Request request) {
+        return request.format()
+                .map(format -> parser.parseStored(state, version.source()).text(format))
+                .orElse(version.source().text());
+    }
+}

@@ -1,0 +1,153 @@
+package io.millrace.schemas.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.schemas.access.Permissions.Operation;
+import io.millrace.schemas.format.Json;
+import io.millrace.schemas.registry.Decision;
+import io.millrace.schemas.registry.Deletions;
+import io.millrace.schemas.registry.Registrar;
+import io.millrace.schemas.registry.Registration;
+import io.millrace.schemas.registry.RegistryException;
+import io.millrace.schemas.registry.RegistryState;
+import io.millrace.schemas.registry.SchemaParser;
+import io.millrace.schemas.registry.SubjectVersion;
+import io.millrace.schemas.store.RegistryStore;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/** {@code /subjects} and {@code /compatibility}. */
+final class SubjectRoutes {
+
+    private final RegistryStore store;
+    private final Registrar registrar;
+    private final SchemaViews views;
+
+    SubjectRoutes(RegistryStore store, SchemaParser parser) {
+        this.store = store;
+        this.registrar = new Registrar(parser);
+        this.views = new SchemaViews(parser);
+    }
+
+    void addTo(Routes routes) {
+        routes.on("GET", "/subjects", this::subjects)
+                .on("POST", "/subjects/*", this::lookUp)
+                .on("DELETE", "/subjects/*", this::deleteSubject)
+                .on("GET", "/subjects/*/versions", this::versions)
+                .on("POST", "/subjects/*/versions", this::register)
+                .on(
+                        "GET",
+                        "/subjects/*/versions/*",
+                        request -> withVersion(request, (state, version) -> views.version(state, version, request)))
+                .on("DELETE", "/subjects/*/versions/*", this::deleteVersion)
+                .on(
+                        "GET",
+                        "/subjects/*/versions/*/schema",
+                        request -> withVersion(request, (state, version) -> views.bare(state, version, request)))
+                .on("GET", "/subjects/*/versions/*/referencedby", this::referrers)
+                .on("POST", "/compatibility/subjects/*/versions", this::checkSubject)
+                .on("POST", "/compatibility/subjects/*/versions/*", this::checkVersion);
+    }
+
+    private JsonNode subjects(Request request) {
+        List<String> subjects = store.read(state -> state.subjects(request.prefix())
+                .filter(subject ->
+                        request.selects(state.versions(subject, false).isEmpty()))
+                .toList());
+        return request.page(
+                subjects.stream().filter(request.permissions()::mayRead).map(TextNode::valueOf));
+    }
+
+    private JsonNode versions(Request request) {
+        String subject = request.subject(Operation.DESCRIBE);
+        List<SubjectVersion> versions = store.read(state -> state.requireVersions(subject, request.selects(true)));
+        return request.page(versions.stream()
+                .filter(version -> request.selects(version.deleted()))
+                .map(version -> IntNode.valueOf(version.version())));
+    }
+
+    private JsonNode withVersion(Request request, BiFunction<RegistryState, SubjectVersion, JsonNode> view) {
+        String subject = request.subject(Operation.DESCRIBE);
+        int number = request.version();
+        return store.read(state -> view.apply(state, state.requireVersion(subject, number, request.flag("deleted"))));
+    }
+
+    private JsonNode referrers(Request request) {
+        return withVersion(
+                request,
+                (state, version) -> request.page(state.referrers(version.subject(), Set.of(version.version())).stream()
+                        .filter(referrer -> !referrer.deleted())
+                        .map(SubjectVersion::id)
+                        .distinct()
+                        .sorted()
+                        .map(IntNode::valueOf)));
+    }
+
+    private JsonNode lookUp(Request request) {
+        Registration registration = request.registration(Operation.DESCRIBE);
+        return store.read(state -> views.version(
+                state, registrar.lookUp(state, registration.pinned(state), request.flag("deleted")), request));
+    }
+
+    private JsonNode register(Request request) {
+        Registration registration = request.registration(Operation.WRITE);
+        SubjectVersion registered = store.write(state -> {
+            Decision<SubjectVersion> decision = registrar.register(state, registration.pinned(state));
+            if (registration.id() > 0 && !decision.changes().isEmpty()) {
+                request.permissions().requireAdministration();
+            }
+            return decision;
+        });
+        return Json.object().put("id", registered.id());
+    }
+
+    private JsonNode deleteSubject(Request request) {
+        String subject = request.subject(Operation.DELETE);
+        List<Integer> deleted =
+                store.write(state -> Deletions.deleteSubject(state, subject, request.flag("permanent")));
+        return Json.array().addAll(deleted.stream().map(IntNode::valueOf).toList());
+    }
+
+    private JsonNode deleteVersion(Request request) {
+        String subject = request.subject(Operation.DELETE);
+        int number = request.version();
+        return IntNode.valueOf(
+                store.write(state -> Deletions.deleteVersion(state, subject, number, request.flag("permanent"))));
+    }
+
+    private JsonNode checkSubject(Request request) {
+        Registration candidate = request.registration(Operation.DESCRIBE);
+        return verdict(
+                request,
+                store.read(state -> registrar.problems(
+                        state, candidate.subject(), candidate.pinned(state).source())));
+    }
+
+    private JsonNode checkVersion(Request request) {
+        Registration candidate = request.registration(Operation.DESCRIBE);
+        int number = request.version();
+        return verdict(request, store.read(state -> {
+            List<SubjectVersion> versions = state.versions(candidate.subject(), false).reversed().stream()
+                    .filter(version -> number == RegistryState.LATEST || version.version() == number)
+                    .limit(1)
+                    .toList();
+            // Build tools check against the latest version even before the first one is registered.
+            if (versions.isEmpty() && number != RegistryState.LATEST) {
+                throw RegistryException.versionNotFound(number);
+            }
+            return registrar.problems(
+                    state, candidate.subject(), candidate.pinned(state).source(), versions);
+        }));
+    }
+
+    private static JsonNode verdict(Request request, List<String> problems) {
+        ObjectNode verdict = Json.object().put("is_compatible", problems.isEmpty());
+        if (request.flag("verbose")) {
+            problems.forEach(verdict.putArray("messages")::add);
+        }
+        return verdict;
+    }
+}

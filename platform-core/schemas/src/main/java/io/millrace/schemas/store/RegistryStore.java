@@ -1,0 +1,207 @@
+package io.millrace.schemas.store;
+
+import io.millrace.schemas.registry.Change;
+import io.millrace.schemas.registry.Decision;
+import io.millrace.schemas.registry.ErrorCode;
+import io.millrace.schemas.registry.RegistryException;
+import io.millrace.schemas.registry.RegistryState;
+import io.millrace.schemas.registry.SubjectVersion;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's copy of the registry. There is no leader: a node that wants to write fences the previous writer, reads the
+ * log to its end, decides, and appends. The append fails if another node has fenced this one meanwhile. So every
+ * committed decision saw all earlier ones, and no id is assigned twice. Nothing runs between requests. Thread-safe.
+ */
+public final class RegistryStore implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryStore.class);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
+    private static final int MIN_ATTEMPTS = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Waits before another attempt, so that two nodes do not keep fencing each other. */
+    public interface Backoff {
+
+        /** Scales with the failed attempt, because the other node needs about as long to succeed. */
+        Backoff RANDOM = (attempt, elapsed) -> {
+            long limitMillis = Math.min((10 + elapsed.toMillis()) << Math.min(attempt, 4), 10_000);
+            Thread.sleep(ThreadLocalRandom.current().nextLong(limitMillis));
+        };
+
+        void await(int attempt, Duration elapsed) throws InterruptedException;
+    }
+
+    private final SchemaLog log;
+    private final Backoff backoff;
+    private final String takeOverAdvice;
+    private final Replica replica = new Replica();
+
+    private final Lock readerLock = new ReentrantLock();
+    /** The number of reads of the log that have begun, and of the last that has ended. */
+    private final AtomicLong startedReads = new AtomicLong();
+
+    private long completedRead;
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
+    private volatile long refreshedAt = System.nanoTime();
+
+    private final Lock writerLock = new ReentrantLock(true);
+    /** Whether this node was the log's writer when it last tried. Guarded by the writer lock. */
+    private boolean isWriter;
+
+    /** @param takeOverAdvice the error for a write to a log that another registry has filled; null to allow it */
+    public RegistryStore(SchemaLog log, Backoff backoff, String takeOverAdvice) {
+        this.log = log;
+        this.backoff = backoff;
+        this.takeOverAdvice = takeOverAdvice;
+    }
+
+    /** Runs a query that sees every write that has returned on any node. It must not keep the state. */
+    public <T> T read(Function<RegistryState, T> query) {
+        catchUp();
+        return replica.query(query);
+    }
+
+    /** Runs a query on the local copy, which has this node's writes and may lack those of others. */
+    public <T> T peek(Function<RegistryState, T> query) {
+        return replica.query(query);
+    }
+
+    /**
+     * Runs a query on the local copy, and waits for the log only if that finds nothing. A known schema is thus served
+     * even while the log is unavailable. An old copy is refreshed in the background, so that deletions arrive.
+     */
+    public <T> Optional<T> find(Function<RegistryState, Optional<T>> query) {
+        Optional<T> known = peek(query);
+        if (known.isEmpty()) {
+            return read(query);
+        }
+        if (System.nanoTime() - refreshedAt > REFRESH_INTERVAL.toNanos() && isRefreshing.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("schemas-refresh").start(this::refresh);
+        }
+        return known;
+    }
+
+    private void refresh() {
+        try {
+            catchUp();
+        } catch (RegistryException e) {
+            LOG.debug("cannot refresh the schemas: {}", e.getMessage());
+        } finally {
+            refreshedAt = System.nanoTime();
+            isRefreshing.set(false);
+        }
+    }
+
+    /**
+     * Runs a command and commits its changes. The command may run several times.
+     *
+     * @throws RegistryException if the command rejects the request, or the outcome is unknown
+     */
+    public <T> T write(Function<RegistryState, Decision<T>> command) {
+        // Serializers register their schema on every start, which must not take the log from another node.
+        Decision<T> preview = read(command);
+        if (preview.changes().isEmpty()) {
+            return preview.result();
+        }
+        lock(writerLock);
+        try {
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            for (int attempt = 1; attempt <= MIN_ATTEMPTS || System.nanoTime() - deadline < 0; attempt++) {
+                long started = System.nanoTime();
+                Optional<Decision<T>> committed = tryWrite(command);
+                if (committed.isPresent()) {
+                    return committed.get().result();
+                }
+                backoff.await(attempt, Duration.ofNanos(System.nanoTime() - started));
+            }
+            throw new RegistryException(
+                    ErrorCode.STORE_TIMED_OUT, "other nodes or broker failures kept interrupting the write; try again");
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } finally {
+            writerLock.unlock();
+        }
+    }
+
+    private <T> Optional<Decision<T>> tryWrite(Function<RegistryState, Decision<T>> command) {
+        if (takeOverAdvice != null && replica.isForeign()) {
+            throw new RegistryException(ErrorCode.NOT_PERMITTED, takeOverAdvice);
+        }
+        if (!isWriter) {
+            log.fenceOtherWriters();
+            isWriter = true;
+        }
+        Decision<T> decision = read(state -> withHighestId(command.apply(state), state));
+        if (!decision.changes().isEmpty()) {
+            isWriter = false;
+            if (!log.append(decision.changes())) {
+                return Optional.empty();
+            }
+            isWriter = true;
+            catchUp();
+        }
+        return Optional.of(decision);
+    }
+
+    private static <T> Decision<T> withHighestId(Decision<T> decision, RegistryState state) {
+        if (decision.changes().isEmpty()) {
+            return decision;
+        }
+        int highestId = decision.changes().stream()
+                .mapToInt(change -> change instanceof Change.PutVersion(SubjectVersion version) ? version.id() : 0)
+                .reduce(state.highestId(), Math::max);
+        return new Decision<>(
+                decision.result(),
+                Stream.concat(Stream.of(new Change.PutHighestId(highestId)), decision.changes().stream())
+                        .toList());
+    }
+
+    /** Concurrent callers share a read of the log, but only one that began after they arrived. */
+    private void catchUp() {
+        long arrival = startedReads.get();
+        lock(readerLock);
+        try {
+            if (completedRead <= arrival) {
+                long read = startedReads.incrementAndGet();
+                log.readToEnd(replica);
+                completedRead = read;
+            }
+        } finally {
+            readerLock.unlock();
+        }
+    }
+
+    private static void lock(Lock lock) {
+        try {
+            if (!lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new RegistryException(
+                        ErrorCode.STORE_TIMED_OUT,
+                        "earlier requests are still waiting for the schema topic; try again");
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static RegistryException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new RegistryException(ErrorCode.STORE_FAILED, "the node is stopping", cause);
+    }
+
+    @Override
+    public void close() {
+        log.close();
+    }
+}

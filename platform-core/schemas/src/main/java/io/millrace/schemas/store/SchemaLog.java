@@ -1,0 +1,40 @@
+package io.millrace.schemas.store;
+
+import io.millrace.schemas.registry.Change;
+import java.util.List;
+
+/**
+ * The ordered log of changes that all nodes share. Only the node that last called {@link #fenceOtherWriters} can append.
+ * One thread may read while another writes. Methods block, and throw a {@link RegistryException} if the log is
+ * unavailable.
+ */
+public interface SchemaLog extends AutoCloseable {
+
+    /** Receives the log's contents in order. */
+    interface Reader {
+
+        void apply(List<Change> changes);
+
+        /** The log was replaced, and will be read again from its start. */
+        void reset();
+    }
+
+    /** Passes on the changes since the last call, at least up to every append that returned before this call. */
+    void readToEnd(Reader reader);
+
+    /**
+     * Creates the log if necessary, and makes this node its only writer. An earlier writer's append is then either
+     * readable or will never be.
+     */
+    void fenceOtherWriters();
+
+    /**
+     * Appends all changes or none, durably.
+     *
+     * @return false if this node is not the writer, or the outcome is unknown; it must then fence and read again
+     */
+    boolean append(List<Change> changes);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,191 @@
+package io.millrace.schemas.protobuf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.StructProto;
+import com.google.protobuf.TypeProto;
+import io.millrace.api.schema.JsonStyle;
+import io.millrace.schemas.format.InvalidDataException;
+import io.millrace.schemas.format.InvalidSchemaException;
+import io.millrace.schemas.format.Json;
+import io.millrace.schemas.format.Roles;
+import io.millrace.schemas.format.TextFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProtobufSchemaTest {
+
+    private static final Roles ROLES = new Roles("new", "old");
+    private static final String ORDER = """
+        syntax = "proto3";
+        package shop;
+        import "google/protobuf/timestamp.proto";
+        import "google/type/money.proto";
+        import "confluent/meta.proto";
+        option java_package = "org.example";
+        // An order.
+        message Order {
+          reserved 9, 20 to max;
+          int64 order_id = 1 [(confluent.field_meta) = { tags: ["key"] }];
+          oneof payment { string card = 2; google.type.Money cash = 3; }
+          map<string, Line> lines = 4;
+          optional string note = 5 [json_name = "remark"];
+          google.protobuf.Timestamp at = 6;
+          message Line { repeated sint32 sizes = 1 [packed = false]; State state = 2; }
+        }
+        enum State { NEW = 0; PAID = 1; }
+        service Shop { rpc Place (Order) returns (stream Order); }
+        """;
+
+    @Test
+    void aSerializedSchemaIsTheSameAsItsText() {
+        ProtobufSchema text = parse(ORDER);
+        ProtobufSchema serialized = parse(text.text(TextFormat.SERIALIZED));
+
+        assertThat(serialized.text())
+                .contains(
+                        "map<string, .shop.Order.Line> lines = 4;",
+                        "optional string note = 5 [json_name = \"remark\"];");
+        assertThat(serialized.isSameAs(text, false)).isTrue();
+        assertThat(parse(ORDER.replace("// An order.", "")).isSameAs(text, false))
+                .isTrue();
+        assertThat(parse(ORDER.replace("\"key\"", "\"pii\"")).isSameAs(text, false))
+                .isFalse();
+    }
+
+    @Test
+    void descriptorsFromProtocSurvivePrintingAndParsing() throws IOException {
+        for (FileDescriptor file : List.of(StructProto.getDescriptor(), TypeProto.getDescriptor())) {
+            String base64 = parse(
+                            Base64.getEncoder().encodeToString(file.toProto().toByteArray()))
+                    .text(TextFormat.SERIALIZED);
+
+            assertThat(FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64)))
+                    .isEqualTo(file.toProto().toBuilder().setName("default").build());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        message M { Missing a = 1; }                | Missing
+        message M { int32 a = 1; int32 b = 1; }     | number 1
+        message M { reserved 1; int32 a = 1; }      | reserved
+        import '../../etc/other.proto';             | has no reference
+        message M { int32 a = }                     | Syntax error
+        """)
+    void anInvalidFileIsRejected(String body, String message) {
+        assertThatThrownBy(() -> proto3(body))
+                .isInstanceOf(InvalidSchemaException.class)
+                .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        int32 a = 1;                          | int64 renamed = 1; string b = 2;        |
+        int32 a = 1; string b = 2;            | repeated int32 a = 1;                   |
+        int32 a = 1;                          | oneof o { int32 a = 1; int32 b = 2; }   |
+        optional int32 a = 1;                 |                                         |
+        int32 a = 1;                          | string a = 1;                           | field M.a: its type is string in new and int32 in old
+        int32 a = 1;                          | int32 a = 2;                            | field M.a: its number is 2 in new and 1 in old
+        repeated int32 a = 1;                 | int32 a = 1;                            | field M.a: it is repeated in old but not in new
+        map<int32, int32> a = 1;              | map<int32, string> a = 1;               | field M.AEntry.value: its type is string
+        message N {}                          |                                         | message M.N: it is in old but not in new
+        oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; }                | field M.b: it is in the oneof o of old
+        int32 a = 1; int32 b = 2;             | oneof o { int32 a = 1; int32 b = 2; }   | oneof M.o: new allows only one of the fields [a, b]
+        """)
+    void followsTheLanguageGuide(String writer, String reader, String problem) {
+        List<String> problems = message(Objects.toString(reader, "")).problemsReading(message(writer), ROLES);
+
+        assertThat(problems).hasSize(problem == null ? 0 : 1).allMatch(found -> found.startsWith(problem));
+    }
+
+    @Test
+    void compatibleMeansThatProtobufReadsEveryFieldBack() throws IOException {
+        List<String> fields = Stream.of(
+                        "int32",
+                        "uint64",
+                        "sint32",
+                        "sint64",
+                        "fixed32",
+                        "sfixed32",
+                        "fixed64",
+                        "float",
+                        "double",
+                        "bool",
+                        "string",
+                        "bytes",
+                        "N")
+                .flatMap(type -> Stream.of("optional " + type, "repeated " + type))
+                .toList();
+        List<ProtobufSchema> schemas = fields.stream()
+                .map(field -> message(field + " a = 1; message N { int32 b = 1; }"))
+                .toList();
+        for (int i = 0; i < schemas.size(); i++) {
+            ProtobufSchema writer = schemas.get(i);
+            String value = switch (fields.get(i).split(" ")[1]) {
+                case "bool" -> "true";
+                case "string", "bytes" -> "\"YQ==\"";
+                case "N" -> "{\"b\":1}";
+                default -> "1";
+            };
+            byte[] bytes = writer.encode(
+                    Json.parse("{\"a\":" + (i % 2 == 0 ? value : "[" + value + "," + value + "]") + "}"),
+                    JsonStyle.READABLE);
+            int count = i % 2 + 1;
+            for (ProtobufSchema reader : schemas) {
+                if (reader.problemsReading(writer, ROLES).isEmpty()) {
+                    DynamicMessage read = reader.readMessage(ByteBuffer.wrap(bytes));
+                    assertThat(read.getUnknownFields().asMap())
+                            .as("%s reads %s", reader.text(), writer.text())
+                            .isEmpty();
+                    assertThat(read.getAllFields().values())
+                            .singleElement()
+                            .matches(field -> (field instanceof List<?> items ? items.size() : 1) == count);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aRecordSelectsItsMessageByIndexes() {
+        ProtobufSchema schema = parse(ORDER);
+
+        assertThat(HexFormat.of().formatHex(schema.encode(Json.parse("{\"order_id\":150}"), JsonStyle.READABLE)))
+                .isEqualTo("00" + "089601");
+        assertThat(decode(schema, "00" + "089601")).isEqualTo("{\"order_id\":\"150\",\"lines\":{}}");
+        assertThat(decode(schema, "040000" + "1001")).isEqualTo("{\"sizes\":[],\"state\":\"PAID\"}");
+        assertThatThrownBy(() -> decode(schema, "0208"))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("message 4 of 1");
+    }
+
+    private static String decode(ProtobufSchema schema, String hex) {
+        return schema.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), JsonStyle.READABLE)
+                .toString();
+    }
+
+    private static ProtobufSchema message(String body) {
+        return proto3("message M { " + body + " }");
+    }
+
+    private static ProtobufSchema proto3(String body) {
+        return parse("syntax = \"proto3\"; " + body);
+    }
+
+    private static ProtobufSchema parse(String text) {
+        return ProtobufSchema.parse(text, Map.of());
+    }
+}
