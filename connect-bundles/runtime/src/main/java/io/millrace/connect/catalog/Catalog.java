@@ -2,6 +2,7 @@ package io.millrace.connect.catalog;
 
 import io.millrace.api.plugin.Plugin;
 import io.millrace.api.plugin.PluginScope;
+import io.millrace.connect.converters.AvroConverter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -121,7 +122,14 @@ public final class Catalog {
         if (classes.size() > 1) {
             throw new AmbiguousAliasException(name, classes);
         }
-        return meant.isEmpty() ? undeclared(kinds, name) : meant;
+        List<Entry> found = meant.isEmpty() ? undeclared(kinds, name) : meant;
+        return found.isEmpty() ? standIn(kinds, name) : found;
+    }
+
+    /** The built-in Avro converter is the last choice, so that it never hides a plugin's class or makes its alias ambiguous. */
+    private static List<Entry> standIn(Set<Kind> kinds, String name) {
+        boolean isMeant = kinds.contains(Kind.CONVERTER) && (name.equals(AvroConverter.CONFLUENT_NAME) || Kind.CONVERTER.means(name, AvroConverter.CONFLUENT_NAME));
+        return isMeant ? List.of(new Entry(Kind.CONVERTER, new Provided(null, AvroConverter.class.getName()), AvroConverter.CONFLUENT_NAME)) : List.of();
     }
 
     private Entry usual(List<Entry> meant) {
