@@ -4,6 +4,7 @@ import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.http.HttpResource;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.data.PageData;
 import io.millrace.console.page.PageFiles;
@@ -33,7 +34,12 @@ public final class Activator implements BundleActivator {
                 false,
                 this::clients,
                 clients -> new PageData(context, NodeConfig.of(context), clients)));
-        proxy.setFactory(() -> new PerCallerResource(proxy.paths(), this::access, true, this::clients, RestProxy::new));
+        proxy.setFactory(() -> new PerCallerResource(
+                proxy.paths(),
+                this::access,
+                true,
+                this::clients,
+                clients -> new RestProxy(clients, CallerSchemas.factory(context, clients))));
         for (LazyResource resource : new LazyResource[] {page, data, proxy}) {
             context.registerService(HttpResource.class, resource, null);
         }

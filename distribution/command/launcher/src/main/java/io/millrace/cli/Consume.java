@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Print the records of topics, from the beginning to the current end offset.",
             "Each record is one line: the key and a tab (if it has a key), then the value. On a terminal, control"
-                    + " characters are escaped."
+                    + " characters are escaped.",
+            "Keys and values with a schema id are printed as JSON, unless --json, --key-as or --value-as is given."
         })
 final class Consume implements Callable<Integer> {
 
@@ -153,8 +154,12 @@ final class Consume implements Callable<Integer> {
                 ? new TopicConverters(
                         target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER)
                 : null;
-        RecordPrinter printer =
-                new RecordPrinter(formatter, output.isJson(), count == null ? Long.MAX_VALUE : count, converters);
+        RecordPrinter printer = new RecordPrinter(
+                formatter,
+                output.isJson(),
+                count == null ? Long.MAX_VALUE : count,
+                converters,
+                new SchemaDecoding(target, decodesSchemas("--key-as"), decodesSchemas("--value-as")));
         Map<String, Object> settings = target.settings();
         if (isolation != null) {
             settings.put("isolation.level", isolation);
@@ -168,5 +173,10 @@ final class Consume implements Callable<Integer> {
             reader.read(follow);
         }
         return 0;
+    }
+
+    /** The JSON output must stay lossless, because 'produce --json' copies topics with it. */
+    private boolean decodesSchemas(String typeOption) {
+        return !output.isJson() && !spec.commandLine().getParseResult().hasMatchedOption(typeOption);
     }
 }

@@ -102,6 +102,20 @@ final class Produce implements Callable<Integer> {
     private SerdeType valueType;
 
     @Option(
+            names = "--schema",
+            paramLabel = "SCHEMA",
+            description =
+                    "Serialize JSON values with a schema: latest or a version number of the subject TOPIC-value, or an"
+                            + " .avsc, .proto or .json file to register there.")
+    private String valueSchema;
+
+    @Option(
+            names = "--key-schema",
+            paramLabel = "SCHEMA",
+            description = "Like --schema, for keys and the subject TOPIC-key.")
+    private String keySchema;
+
+    @Option(
             names = {"-p", "--partition"},
             description = "Target partition (default: chosen by key).")
     private Integer partition;
@@ -129,11 +143,15 @@ final class Produce implements Callable<Integer> {
                 ? Stream.concat(Stream.of(firstParameter), values.stream()).toList()
                 : values;
         check(arguments);
+        keyType = keySchema == null ? keyType : SerdeType.CONVERTER;
+        valueType = valueSchema == null ? valueType : SerdeType.CONVERTER;
         boolean usesConverter = keyType == SerdeType.CONVERTER || valueType == SerdeType.CONVERTER;
         TopicConverters converters = usesConverter
                 ? new TopicConverters(
                         target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER)
                 : null;
+        useSchema(converters, topic, "key", keySchema);
+        useSchema(converters, topic, "value", valueSchema);
         Map<String, Object> client = target.settings();
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "max.request.size",
@@ -164,7 +182,24 @@ final class Produce implements Callable<Integer> {
         return 0;
     }
 
+    /** @param schema the value of the option; null if it is absent */
+    private void useSchema(TopicConverters converters, String topic, String part, String schema) throws IOException {
+        if (schema != null) {
+            String versions = Schemas.path(topic + "-" + part) + "/versions";
+            Object found = schema.matches("latest|\\d+")
+                    ? target.node().get(versions + "/" + schema)
+                    : target.node()
+                            .sendJson(
+                                    "POST",
+                                    versions,
+                                    SchemaFile.of(Path.of(schema)).request());
+            converters.useSchema(part, ((Map<?, ?>) found).get("id"));
+        }
+    }
+
     private void check(List<String> arguments) throws IOException {
+        require(keySchema == null || keyType == SerdeType.TEXT, "--key-schema and --key-as are mutually exclusive");
+        require(valueSchema == null || valueType == SerdeType.TEXT, "--schema and --value-as are mutually exclusive");
         input.check(spec.commandLine());
         ProduceInput.Format format = input.format();
         require(

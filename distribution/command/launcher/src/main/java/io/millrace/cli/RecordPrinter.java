@@ -19,11 +19,14 @@ final class RecordPrinter {
     private final OutputStream out = new BufferedOutputStream(System.out, BUFFER_BYTES);
     private final TopicConverters converters;
     private final List<ConsumerRecord<byte[], byte[]>> pending = new ArrayList<>();
+    private final SchemaDecoding decoding;
     private long remaining;
     private boolean closed;
 
-    /** @param converters null to print records without conversion */
-    RecordPrinter(RecordFormatter formatter, boolean json, long limit, TopicConverters converters) {
+    /** @param converters null to decode only the records that have a schema id */
+    RecordPrinter(
+            RecordFormatter formatter, boolean json, long limit, TopicConverters converters, SchemaDecoding decoding) {
+        this.decoding = decoding;
         this.formatter = formatter;
         this.json = json;
         this.remaining = limit;
@@ -36,7 +39,7 @@ final class RecordPrinter {
             return;
         }
         remaining--;
-        if (converters == null) {
+        if (converters == null && pending.isEmpty() && !decoding.appliesTo(record)) {
             write(record);
         } else {
             pending.add(record);
@@ -59,7 +62,8 @@ final class RecordPrinter {
     /** Flushes the output and checks for errors. {@link StandardOutput} distinguishes broken pipes from full disks. */
     void flush() throws IOException {
         if (!pending.isEmpty()) {
-            for (ConsumerRecord<byte[], byte[]> record : converters.read(pending)) {
+            for (ConsumerRecord<byte[], byte[]> record :
+                    converters == null ? decoding.decode(pending) : converters.read(pending)) {
                 write(record);
             }
             pending.clear();

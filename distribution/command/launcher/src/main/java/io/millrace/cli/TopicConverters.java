@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,31 @@ final class TopicConverters {
     private final Rest node;
     private final boolean keys;
     private final boolean values;
+
+    /** The choice of a schema for the {@code key} and the {@code value}; without one the node chooses a converter. */
+    private final Map<String, Object> selections = new HashMap<>();
+    /** Whether a record that cannot be deserialized is returned as stored. */
+    private boolean isLenient;
+
+    /** Returns converters that read only with the built-in schema registry, and leave other records as they are. */
+    static TopicConverters ofRegistry(Rest node, boolean keys, boolean values) {
+        TopicConverters converters = new TopicConverters(node, keys, values);
+        converters.useSchema("key", 0);
+        converters.useSchema("value", 0);
+        converters.isLenient = true;
+        return converters;
+    }
+
+    /** @param part {@code key} or {@code value} */
+    void useSchema(String part, Object id) {
+        selections.put(part, Map.of("schemaId", id));
+    }
+
+    private Map<String, Object> body(List<Object> records) {
+        Map<String, Object> body = new HashMap<>(selections);
+        body.put("records", records);
+        return body;
+    }
 
     TopicConverters(Rest node, boolean keys, boolean values) {
         this.node = node;
@@ -65,8 +91,8 @@ final class TopicConverters {
             item.put("headers", headers);
             request.add(item);
         }
-        Object response = node.sendJson(
-                "POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", Map.of("records", request));
+        Object response =
+                node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", body(request));
         if (!(response instanceof Map<?, ?> fields
                 && fields.get("records") instanceof List<?> found
                 && found.size() == records.size())) {
@@ -75,7 +101,7 @@ final class TopicConverters {
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
             Map<?, ?> item = (Map<?, ?>) found.get(i);
-            if (item.get("problem") != null) {
+            if (item.get("problem") != null && !isLenient) {
                 throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": "
                         + item.get("problem"));
             }
@@ -103,8 +129,8 @@ final class TopicConverters {
             item.put("value", values ? json(input.value()) : null);
             request.add(item);
         }
-        Object response = node.sendJson(
-                "POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", Map.of("records", request));
+        Object response =
+                node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", body(request));
         if (!(response instanceof Map<?, ?> fields
                 && fields.get("records") instanceof List<?> written
                 && !written.isEmpty())) {

@@ -55,6 +55,18 @@ class CommandLineIT {
         [ {...connect-file...} ]
         $ millrace plugin events
         ...connect-file 4.3.1: done...
+        $ echo '"int"' > count.avsc; millrace schema register counts-value count.avsc
+        version 1 of counts-value has the id 1
+        $ millrace schema check counts-value count.avsc
+        compatible with counts-value
+        $ millrace schema list
+        SUBJECT ...counts-value ...
+        $ millrace schema show counts-value
+        "int"
+        $ millrace schema delete counts-value
+        deleted counts-value
+        $ millrace schema import --help
+        Usage: millrace schema import ...
         $ . <(millrace completion bash); complete -p millrace
         complete -o default -F _complete_millrace millrace
         $ millrace version

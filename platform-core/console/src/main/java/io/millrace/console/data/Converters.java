@@ -11,6 +11,9 @@ import io.millrace.api.record.RecordConverters.Content;
 import io.millrace.api.record.RecordConverters.Part;
 import io.millrace.api.record.RecordConverters.Reading;
 import io.millrace.api.record.RecordConverters.Writing;
+import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.api.schema.SchemaRegistry;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
 import java.io.IOException;
@@ -20,7 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -31,7 +36,8 @@ import org.osgi.framework.ServiceReference;
 /**
  * Reads and writes keys and values with the plugins' converters. A request body may select converters in {@code key}
  * and {@code value}, each with a {@code name} (empty for none) and, for a converter that no connector uses,
- * {@code settings}. The default is the converter of the topic's connectors. Thread-safe.
+ * {@code settings}. The default is the converter of the topic's connectors, or else the built-in schema registry.
+ * A {@code schemaId} instead of a name selects the registry; reading ignores its value. Thread-safe.
  */
 final class Converters {
 
@@ -48,13 +54,16 @@ final class Converters {
         }
     }
 
+    private static final String SCHEMA_ID = "schemaId";
     private static final Column UNCONVERTED = new Column(null, List.of());
 
     private final BundleContext context;
     private final ConverterAuthorizer authorizer;
+    private final Supplier<CallerSchemas> schemas;
 
     Converters(BundleContext context, KafkaClients clients) {
         this.context = context;
+        this.schemas = CallerSchemas.factory(context, clients);
         this.authorizer = new ConverterAuthorizer(context, Identity.parse(clients.principal()));
     }
 
@@ -104,7 +113,7 @@ final class Converters {
                 ? null
                 : choice(converters, topic, part, selection(selections, part)).orElse(null);
         if (choice == null) {
-            return UNCONVERTED;
+            return usesRegistry(selection(selections, part)) ? readWithRegistry(part, records) : UNCONVERTED;
         }
         ObjectNode converterInfo = Json.object().put("name", choice.name()).put("origin", choice.origin());
         List<ConsumerRecord<byte[], byte[]>> nonNull =
@@ -126,6 +135,23 @@ final class Converters {
             }
             return new Column(converterInfo, all);
         } catch (IllegalArgumentException e) {
+            return new Column(converterInfo.put("problem", e.getMessage()), List.of());
+        }
+    }
+
+    private static boolean usesRegistry(JsonNode selection) {
+        return !selection.isObject() || selection.has(SCHEMA_ID);
+    }
+
+    private Column readWithRegistry(Part part, List<ConsumerRecord<byte[], byte[]>> records) {
+        ObjectNode converterInfo =
+                Json.object().put("name", RegistryConverter.NAME).put("origin", "the node");
+        try {
+            List<Reading> readings = RegistryConverter.read(
+                    schemas.get(),
+                    records.stream().map(record -> bytes(record, part)).toList());
+            return new Column(readings.stream().allMatch(Objects::isNull) ? null : converterInfo, readings);
+        } catch (HttpError e) {
             return new Column(converterInfo.put("problem", e.getMessage()), List.of());
         }
     }
@@ -218,6 +244,10 @@ final class Converters {
             List<ConsumerRecord<byte[], byte[]>> recentRecords)
             throws InterruptedException {
         authorizer.checkTopic("WRITE", topic);
+        Optional<RegisteredSchema> schema = registeredSchema(topic, part, selection(selections, part));
+        if (schema.isPresent()) {
+            return RegistryConverter.write(schema.get(), json);
+        }
         RecordConverters converters = service()
                 .orElseThrow(() -> new HttpError(
                         503,
@@ -243,6 +273,25 @@ final class Converters {
                     template);
         } catch (IllegalArgumentException e) {
             throw new HttpError(422, e.getMessage());
+        }
+    }
+
+    /** Returns the selected schema or, if the topic has no converter, the latest one of its subject. */
+    private Optional<RegisteredSchema> registeredSchema(String topic, Part part, JsonNode selection) {
+        if (selection.has(SCHEMA_ID)) {
+            return Optional.of(schemas.get().byId(selection.get(SCHEMA_ID).asInt()));
+        }
+        if (selection.isObject()
+                || service().flatMap(converters -> converters.used(topic, part)).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(schemas.get().version(topic + "-" + name(part), SchemaRegistry.LATEST));
+        } catch (HttpError e) {
+            if (e.status() == 404) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

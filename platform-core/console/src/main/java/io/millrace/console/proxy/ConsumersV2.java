@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.route.Json;
 import io.millrace.console.route.Routes;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -31,7 +33,10 @@ final class ConsumersV2 {
 
     private final ConsumerInstances instances;
 
-    ConsumersV2(ConsumerInstances instances) {
+    private final Supplier<CallerSchemas> schemas;
+
+    ConsumersV2(ConsumerInstances instances, Supplier<CallerSchemas> schemas) {
+        this.schemas = schemas;
         this.instances = instances;
     }
 
@@ -172,15 +177,16 @@ final class ConsumersV2 {
                 number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, MAX_WAIT_MS);
         long requested = number(call, "max_bytes", 0);
         long maxBytes = requested == 0 ? MAX_RESPONSE_BYTES : Math.min(requested, MAX_RESPONSE_BYTES);
-        instance.read(Duration.ofMillis(wait), maxBytes, record -> response.add(toJson(format, record)));
+        CallerSchemas known = schemas.get();
+        instance.read(Duration.ofMillis(wait), maxBytes, record -> response.add(toJson(format, record, known)));
         return Json.response(200, format.type(), response);
     }
 
-    private static ObjectNode toJson(Format format, ConsumerRecord<byte[], byte[]> record) {
+    private static ObjectNode toJson(Format format, ConsumerRecord<byte[], byte[]> record, CallerSchemas schemas) {
         String where = " of record " + record.topic() + "-" + record.partition() + "@" + record.offset();
         ObjectNode entry = Json.object().put("topic", record.topic());
-        entry.set("key", format.read(record.key(), "the key" + where));
-        entry.set("value", format.read(record.value(), "the value" + where));
+        entry.set("key", format.read(record.key(), "the key" + where, schemas));
+        entry.set("value", format.read(record.value(), "the value" + where, schemas));
         return entry.put("partition", record.partition()).put("offset", record.offset());
     }
 

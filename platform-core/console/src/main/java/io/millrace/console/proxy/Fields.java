@@ -72,18 +72,6 @@ final class Fields {
         return object.path(name);
     }
 
-    /** Rejects the fields of Confluent's API that need a schema registry. */
-    void rejectSchemas(String... names) {
-        for (String name : names) {
-            if (has(name)) {
-                throw invalid(
-                        name,
-                        "is not supported: there is no schema registry; serialize the data yourself and"
-                                + " send it as binary");
-            }
-        }
-    }
-
     String text(String name) {
         if (!node(name).isTextual() || node(name).textValue().isBlank()) {
             throw invalid(name, "is required and must be a string");

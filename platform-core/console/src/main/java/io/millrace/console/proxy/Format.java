@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.api.http.HttpCall;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.route.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,13 +16,35 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The embedded format of keys and values in the v2 API. */
 enum Format {
-    BINARY,
-    JSON;
+    BINARY(null),
+    JSON(null),
+    AVRO("AVRO"),
+    PROTOBUF("PROTOBUF"),
+    JSONSCHEMA("JSON");
 
     static final String PLAIN = "application/vnd.kafka.v2+json";
+
+    private final String schemaType;
+
+    Format(String schemaType) {
+        this.schemaType = schemaType;
+    }
+
+    /** Returns the registry's name for the format; null if it has no schemas. */
+    String schemaType() {
+        return schemaType;
+    }
+
+    static Optional<Format> withName(String name) {
+        return Stream.of(values())
+                .filter(format -> format.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
 
     /** Selects the format by the request's content type; the default is binary. */
     static Format of(HttpCall call) {
@@ -37,22 +60,22 @@ enum Format {
                 || type.matches("application/(json|octet-stream|vnd\\.kafka(\\.binary)?(\\.v[12])?(\\+json)?)")) {
             return BINARY;
         }
-        throw new ProxyError(
-                415,
-                "content type " + type + " is not supported; use application/vnd.kafka.json.v2+json or"
-                        + " application/vnd.kafka.binary.v2+json (formats with a schema are not supported)");
+        return Stream.of(values())
+                .filter(format -> format.type().equals(type))
+                .findFirst()
+                .orElseThrow(() -> new ProxyError(
+                        415,
+                        "content type " + type
+                                + " is not supported; use application/vnd.kafka.json.v2+json, or the same with"
+                                + " binary, avro, protobuf or jsonschema"));
     }
 
     /** @param name the {@code format} field of a request to create a consumer */
     static Format named(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "binary" -> BINARY;
-            case "json" -> JSON;
-            default ->
-                throw new ProxyError(
+        return withName(name)
+                .orElseThrow(() -> new ProxyError(
                         ProxyError.INVALID_SETTING,
-                        "format must be binary or json, not " + name + "; formats with a schema are not supported");
-        };
+                        "format must be binary, json, avro, protobuf or jsonschema, not " + name));
     }
 
     String type() {
@@ -83,12 +106,15 @@ enum Format {
      *
      * @param where identifies the data in the error if it is neither
      */
-    JsonNode read(byte[] bytes, String where) {
+    JsonNode read(byte[] bytes, String where, CallerSchemas schemas) {
         if (bytes == null) {
             return NullNode.getInstance();
         }
         if (this == BINARY) {
             return BinaryNode.valueOf(bytes);
+        }
+        if (schemaType != null) {
+            return SchemaFormats.decode(bytes, where, schemas);
         }
         String text = text(bytes, where);
         String json = text.startsWith("\uFEFF") ? text.substring(1) : text;

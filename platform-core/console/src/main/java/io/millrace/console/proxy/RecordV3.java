@@ -1,17 +1,21 @@
 package io.millrace.console.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.console.client.CallerSchemas;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * A record of a v3 produce request. Pure.
+ * A record of a v3 produce request.
  *
  * @param keyType null if the request has no key, and likewise {@code valueType}
  */
-record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String valueType) {
+record RecordV3(ProducerRecord<byte[], byte[]> record, Encoding keyType, Encoding valueType) {
 
     static final Set<String> PAYLOADS = Set.of("data");
 
@@ -19,14 +23,17 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
         "subject", "subject_name_strategy", "schema_id", "schema_version", "schema"
     };
 
-    private record Part(String type, byte[] bytes) {}
+    /** @param schemaId null for a type without a schema */
+    record Encoding(String type, Integer schemaId) {}
+
+    private record Part(Encoding type, byte[] bytes) {}
 
     /** @throws ProxyError naming the invalid field */
-    static RecordV3 of(String topic, JsonNode json) {
+    static RecordV3 of(String topic, JsonNode json, CallerSchemas schemas) {
         Fields fields =
                 new Fields(json, "", ProxyError.BAD_REQUEST, "partition_id", "headers", "key", "value", "timestamp");
-        Part key = part(fields, "key");
-        Part value = part(fields, "value");
+        Part key = part(fields, "key", topic, schemas);
+        Part value = part(fields, "value", topic, schemas);
         Integer partition = fields.integer("partition_id", Integer.MIN_VALUE);
         if (partition != null && partition < 0) {
             throw new ProxyError(ProxyError.NO_PARTITION, "partition_id " + partition + " is negative");
@@ -40,19 +47,33 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
         return new RecordV3(record, key.type(), value.type());
     }
 
-    private static Part part(Fields record, String name) {
+    private static Part part(Fields record, String name, String topic, CallerSchemas schemas) {
         if (!record.has(name)) {
             return new Part(null, null);
         }
         Fields part = record.object(
                 name, "type", "data", "subject", "subject_name_strategy", "schema_id", "schema_version", "schema");
-        part.rejectSchemas(SCHEMA_FIELDS);
+
         if (part.node("data").isMissingNode()) {
             throw part.invalid("data", "is missing; for a " + name + " that is null, send \"data\": null");
         }
         String type = part.has("type") ? part.text("type").toUpperCase(Locale.ROOT) : "JSON";
+        Format format = Format.withName(type)
+                .filter(named -> named.schemaType() != null)
+                .orElse(null);
+        Optional<String> schemaField =
+                Stream.of(SCHEMA_FIELDS).filter(part::has).findFirst();
+        if (format != null || schemaField.isPresent() && !part.has("type")) {
+            RegisteredSchema schema = SchemaFormats.ofRecord(part, topic + "-" + name, format, schemas);
+            return new Part(
+                    new Encoding(schema.type().replace("JSON", "JSONSCHEMA"), schema.id()),
+                    SchemaFormats.encode(schema, part, "data"));
+        }
+        if (schemaField.isPresent()) {
+            throw part.invalid(schemaField.get(), "requires the type AVRO, PROTOBUF or JSONSCHEMA, or none");
+        }
         return new Part(
-                type,
+                new Encoding(type, null),
                 switch (type) {
                     case "JSON" -> Format.JSON.bytes(part, "data");
                     case "BINARY" -> Format.BINARY.bytes(part, "data");
@@ -60,8 +81,8 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
                     default ->
                         throw part.invalid(
                                 "type",
-                                "must be BINARY, JSON or STRING, not " + Fields.quoted(type)
-                                        + "; there is no schema registry");
+                                "must be BINARY, JSON, STRING, AVRO, PROTOBUF or JSONSCHEMA, not "
+                                        + Fields.quoted(type));
                 });
     }
 

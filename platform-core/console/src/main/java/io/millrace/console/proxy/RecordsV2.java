@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -24,7 +27,14 @@ final class RecordsV2 {
     private final KafkaClients clients;
     private final BatchLimits limits;
 
-    RecordsV2(KafkaClients clients, BatchLimits limits) {
+    private final Supplier<CallerSchemas> schemas;
+
+    /** A parsed request. A schema is null if the request gives none. */
+    record Batch(
+            List<ProducerRecord<byte[], byte[]>> records, RegisteredSchema keySchema, RegisteredSchema valueSchema) {}
+
+    RecordsV2(KafkaClients clients, BatchLimits limits, Supplier<CallerSchemas> schemas) {
+        this.schemas = schemas;
         this.clients = clients;
         this.limits = limits;
     }
@@ -38,7 +48,7 @@ final class RecordsV2 {
     }
 
     /** @param partition the partition in the URL path; null if there is none */
-    static List<ProducerRecord<byte[], byte[]>> parse(InputStream body, Format format, String topic, Integer partition)
+    static Batch parse(InputStream body, Format format, String topic, Integer partition, CallerSchemas schemas)
             throws IOException {
         Fields request = new Fields(
                 RequestParser.single(body, "key", "value"),
@@ -49,25 +59,40 @@ final class RecordsV2 {
                 "key_schema_id",
                 "value_schema",
                 "value_schema_id");
-        request.rejectSchemas("key_schema", "key_schema_id", "value_schema", "value_schema_id");
+        RegisteredSchema keySchema = SchemaFormats.ofRequest(request, "key", format, topic, schemas);
+        RegisteredSchema valueSchema = SchemaFormats.ofRequest(request, "value", format, topic, schemas);
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
         for (Fields record : request.objects("records", "key", "value", "partition")) {
             Integer recordPartition = record.integer("partition", 0);
             records.add(new ProducerRecord<>(
                     topic,
                     recordPartition == null ? partition : recordPartition,
-                    format.bytes(record, "key"),
-                    format.bytes(record, "value")));
+                    bytes(record, "key", format, keySchema),
+                    bytes(record, "value", format, valueSchema)));
         }
         if (records.isEmpty()) {
             throw request.invalid("records", "must be a list of at least one record");
         }
-        return records;
+        return new Batch(records, keySchema, valueSchema);
+    }
+
+    private static byte[] bytes(Fields record, String part, Format format, RegisteredSchema schema) {
+        if (format.schemaType() == null) {
+            return format.bytes(record, part);
+        }
+        if (schema == null && record.has(part)) {
+            throw record.invalid(part, "requires " + part + "_schema or " + part + "_schema_id");
+        }
+        return SchemaFormats.encode(schema, record, part);
+    }
+
+    private static Integer id(RegisteredSchema schema) {
+        return schema == null ? null : schema.id();
     }
 
     private HttpAnswer produce(HttpCall call, String topic, Integer partition)
             throws IOException, InterruptedException {
-        List<ProducerRecord<byte[], byte[]>> records = parse(call.body(), Format.of(call), topic, partition);
+        Batch batch = parse(call.body(), Format.of(call), topic, partition, schemas.get());
         TopicWriter writer = new TopicWriter(clients, limits, topic);
         try {
             writer.require(partition);
@@ -75,7 +100,7 @@ final class RecordsV2 {
             // Each record reports the error, as it does when only the Write permission is missing.
         }
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        for (ProducerRecord<byte[], byte[]> record : records) {
+        for (ProducerRecord<byte[], byte[]> record : batch.records()) {
             sent.add(writer.send(record));
         }
         ObjectNode response = Json.object();
@@ -102,7 +127,9 @@ final class RecordsV2 {
             }
         }
         return Json.response(
-                status, Format.PLAIN, response.putNull("key_schema_id").putNull("value_schema_id"));
+                status,
+                Format.PLAIN,
+                response.put("key_schema_id", id(batch.keySchema())).put("value_schema_id", id(batch.valueSchema())));
     }
 
     private static int code(Throwable failure) {

@@ -6,6 +6,7 @@ import io.millrace.api.http.DuplexBody;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,12 +34,14 @@ final class RecordsV3 {
     private final KafkaClients clients;
     private final ClusterV3 cluster;
     private final BatchLimits limits;
+    private final Supplier<CallerSchemas> schemas;
 
     private interface Reports {
         void add(CompletableFuture<ObjectNode> report) throws IOException, InterruptedException;
     }
 
-    RecordsV3(KafkaClients clients, ClusterV3 cluster, BatchLimits limits) {
+    RecordsV3(KafkaClients clients, ClusterV3 cluster, BatchLimits limits, Supplier<CallerSchemas> schemas) {
+        this.schemas = schemas;
         this.clients = clients;
         this.cluster = cluster;
         this.limits = limits;
@@ -96,8 +100,9 @@ final class RecordsV3 {
         ProxyError fatal;
         try (RequestParser records = new RequestParser(body, RecordV3.PAYLOADS)) {
             String clusterId = cluster.id();
+            CallerSchemas known = schemas.get();
             while (records.advance()) {
-                reports.add(send(records, writer, clusterId, topic));
+                reports.add(send(records, writer, clusterId, topic, known));
             }
             return true;
         } catch (JsonProcessingException e) {
@@ -111,13 +116,13 @@ final class RecordsV3 {
     }
 
     private static CompletableFuture<ObjectNode> send(
-            RequestParser records, TopicWriter writer, String clusterId, String topic)
+            RequestParser records, TopicWriter writer, String clusterId, String topic, CallerSchemas schemas)
             throws IOException, InterruptedException {
         try {
-            RecordV3 parsed = RecordV3.of(topic, records.current());
+            RecordV3 parsed = RecordV3.of(topic, records.current(), schemas);
             // Capture only the types, or the record's bytes would stay in memory as long as its report.
-            String keyType = parsed.keyType();
-            String valueType = parsed.valueType();
+            RecordV3.Encoding keyType = parsed.keyType();
+            RecordV3.Encoding valueType = parsed.valueType();
             return writer.send(parsed.record())
                     .handle((written, thrown) ->
                             thrown != null ? failure(thrown) : success(clusterId, written, keyType, valueType));
@@ -126,7 +131,8 @@ final class RecordsV3 {
         }
     }
 
-    private static ObjectNode success(String clusterId, RecordMetadata written, String keyType, String valueType) {
+    private static ObjectNode success(
+            String clusterId, RecordMetadata written, RecordV3.Encoding keyType, RecordV3.Encoding valueType) {
         ObjectNode report = Json.object()
                 .put("error_code", 200)
                 .put("cluster_id", clusterId)
@@ -134,13 +140,19 @@ final class RecordsV3 {
                 .put("partition_id", written.partition())
                 .put("offset", written.offset())
                 .put("timestamp", Instant.ofEpochMilli(written.timestamp()).toString());
-        if (keyType != null) {
-            report.putObject("key").put("type", keyType).put("size", Math.max(0, written.serializedKeySize()));
-        }
-        if (valueType != null) {
-            report.putObject("value").put("type", valueType).put("size", Math.max(0, written.serializedValueSize()));
-        }
+        describe(report, "key", keyType, written.serializedKeySize());
+        describe(report, "value", valueType, written.serializedValueSize());
         return report;
+    }
+
+    private static void describe(ObjectNode report, String name, RecordV3.Encoding encoding, int size) {
+        if (encoding != null) {
+            ObjectNode part =
+                    report.putObject(name).put("type", encoding.type()).put("size", Math.max(0, size));
+            if (encoding.schemaId() != null) {
+                part.put("schema_id", encoding.schemaId());
+            }
+        }
     }
 
     private static ObjectNode failure(Throwable thrown) {

@@ -3,8 +3,10 @@ package io.millrace.console.proxy;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpResource;
+import io.millrace.console.client.CallerSchemas;
 import io.millrace.console.client.KafkaClients;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
 /** The routes of Confluent's REST Proxy, implemented from its public documentation and served at the same paths. */
@@ -14,16 +16,16 @@ public final class RestProxy implements HttpResource, AutoCloseable {
     private final ConsumerInstances instances;
     private final BatchLimits limits;
 
-    public RestProxy(KafkaClients clients) {
+    public RestProxy(KafkaClients clients, Supplier<CallerSchemas> schemas) {
         instances = new ConsumerInstances(clients);
         limits = new BatchLimits(clients);
         ClusterV3 cluster = new ClusterV3(clients);
         new TopicsV3(clients, cluster).register(routes);
         new GroupsV3(clients, cluster).register(routes);
-        new RecordsV3(clients, cluster, limits).register(routes);
+        new RecordsV3(clients, cluster, limits, schemas).register(routes);
         new TopicsV2(clients).register(routes);
-        new RecordsV2(clients, limits).register(routes);
-        new ConsumersV2(instances).register(routes);
+        new RecordsV2(clients, limits, schemas).register(routes);
+        new ConsumersV2(instances, schemas).register(routes);
     }
 
     @Override

@@ -47,11 +47,13 @@ class RequestsTest {
     }
 
     private static ProducerRecord<byte[], byte[]> v3(String json) throws IOException {
-        return RecordV3.of("t", json(json)).record();
+        return RecordV3.of("t", json(json), null).record();
     }
 
     private static ProducerRecord<byte[], byte[]> v2(String json) throws IOException {
-        return RecordsV2.parse(body(json), Format.JSON, "t", null).getFirst();
+        return RecordsV2.parse(body(json), Format.JSON, "t", null, null)
+                .records()
+                .getFirst();
     }
 
     private static void assertRejected(int code, String named, ThrowingCallable request) {
@@ -86,7 +88,7 @@ class RequestsTest {
             assertThat(v2("{\"records\": [{\"key\": " + sent + "}]}").key())
                     .as(sent)
                     .isEqualTo(compact);
-            assertThat(Json.bytes(Format.JSON.read(sent.getBytes(UTF_8), "")))
+            assertThat(Json.bytes(Format.JSON.read(sent.getBytes(UTF_8), "", null)))
                     .asString(UTF_8)
                     .isEqualTo(sent);
         }
@@ -114,7 +116,8 @@ class RequestsTest {
     @Test
     void textThatIsNotJsonIsReadAsAString() {
         for (String text : List.of("", " ", "k1", "1 2", "{\"a\":", "\"\\x\"", "1],[2")) {
-            assertThat(Format.JSON.read(text.getBytes(UTF_8), "").textValue()).isEqualTo(text);
+            assertThat(Format.JSON.read(text.getBytes(UTF_8), "", null).textValue())
+                    .isEqualTo(text);
         }
     }
 
@@ -129,8 +132,8 @@ class RequestsTest {
                         "Unrecognized field \"records\"",
                         "{\"value\": {\"type\": \"JSON\"}}",
                         "value.data is missing",
-                        "{\"value\": {\"schema_id\": 7, \"data\": 1}}",
-                        "value.schema_id is not supported",
+                        "{\"value\": {\"type\": \"JSON\", \"schema_id\": 7, \"data\": 1}}",
+                        "value.schema_id requires the type AVRO",
                         "{\"value\": {\"type\": \"BINARY\", \"data\": 1234}}",
                         "value.data must be a string in base64",
                         "{\"value\": {\"data\": 1}, \"value\": null}",
