@@ -17,11 +17,12 @@ import {Message} from './message.js';
 import {unreachableSince} from './platform.js';
 import {Copies} from './copies.js';
 import {Plugin, Plugins} from './plugins.js';
+import {Subject, Subjects} from './schemas.js';
 import {userMenu} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PAGES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
+const PAGES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
   nodes: 'Nodes'};
 
 let view = {draw: () => nothing, close: () => {}};
@@ -33,6 +34,7 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case '': return new Flow();
     case 'topics': return name === undefined ? new Topics() : offset === undefined ? new Topic(name, part) : new Message(name, partition, offset);
     case 'groups': return name === undefined ? new Groups() : new Group(name);
+    case 'schemas': return name === undefined ? new Subjects() : new Subject(name, part);
     case 'connectors': return name === undefined ? new Connectors() : new Connector(name, part);
     case 'new': return part === undefined ? new NewConnector() : new ConnectorForm({className: part});
     case 'edit': return new ConnectorForm({name: part});
