@@ -37,7 +37,7 @@ class CompatibilityPageTest {
             }
         }
         String page = Files.readString(Path.of("../../docs/compatibility.md"));
-        Set<String> named = page.substring(page.indexOf("| requests |")).lines().flatMap(line -> NAME.matcher(line).results()).map(found -> found.group(1))
+        Set<String> named = page.substring(page.indexOf("| Requests |")).lines().flatMap(line -> NAME.matcher(line).results()).map(found -> found.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(named).isEqualTo(unserved);
     }
