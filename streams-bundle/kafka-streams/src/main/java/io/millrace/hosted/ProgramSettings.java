@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
  */
 record ProgramSettings(Settings effective, Set<String> ignored) {
 
+    private static final String COMMIT_INTERVAL = "commit.interval.ms";
+    private static final long DEFAULT_TRANSACTION_TIMEOUT_MS = 10_000;
+
     /** @throws IllegalArgumentException if a value has no string form that Kafka would parse */
     static ProgramSettings of(Settings given, Properties changed) {
         Map<String, String> values = new HashMap<>();
@@ -25,12 +28,24 @@ record ProgramSettings(Settings effective, Set<String> ignored) {
         Set<String> ignored = new TreeSet<>();
         for (String key : keys) {
             String original = given.values().get(key);
-            if (Settings.isManaged(Settings.withoutClientPrefix(key)) && !Objects.equals(original, values.get(key))) {
+            boolean isManaged = Settings.isManaged(Settings.withoutClientPrefix(key))
+                    || (key.equals(COMMIT_INTERVAL) && exceedsDefaultTransactionTimeout(values));
+            if (isManaged && !Objects.equals(original, values.get(key))) {
                 ignored.add(key);
                 values.compute(key, (_, _) -> original);
             }
         }
         return new ProgramSettings(new Settings(given.job(), Map.copyOf(values)), ignored);
+    }
+
+    /** Such an interval is valid in a program written for at-least-once processing, but not with transactions. */
+    private static boolean exceedsDefaultTransactionTimeout(Map<String, String> values) {
+        String interval = values.getOrDefault(COMMIT_INTERVAL, "").strip();
+        return interval.matches("\\d{1,18}")
+                && Long.parseLong(interval) > DEFAULT_TRANSACTION_TIMEOUT_MS
+                && values.keySet().stream()
+                        .map(Settings::withoutClientPrefix)
+                        .noneMatch("transaction.timeout.ms"::equals);
     }
 
     private static String text(Object key, Object value) {

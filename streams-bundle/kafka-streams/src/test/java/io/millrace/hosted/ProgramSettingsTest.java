@@ -64,6 +64,20 @@ class ProgramSettingsTest {
     }
 
     @Test
+    void aCommitIntervalLongerThanTheTransactionTimeoutIsIgnoredAndNamed() throws Exception {
+        Settings given = settings(Map.of());
+        Properties changed = given.properties();
+        changed.put("commit.interval.ms", 30_000);
+        ProgramSettings tooLong = ProgramSettings.of(given, changed);
+        assertThat(tooLong.ignored()).containsExactly("commit.interval.ms");
+        assertThat(tooLong.effective()).isEqualTo(given);
+
+        changed.put("producer.transaction.timeout.ms", 60_000);
+        assertThat(ProgramSettings.of(given, changed).effective().values())
+                .containsEntry("commit.interval.ms", "30000");
+    }
+
+    @Test
     void theyTakeEffectAsInKafkaStreams() throws Exception {
         Properties properties = settings(Map.of()).properties();
         TestRecord<String, String> expected;
