@@ -31,8 +31,8 @@ class ClientListenerTest {
                 "listen=0.0.0.0:9092 allow.anonymous=true > PLAINTEXT://0.0.0.0:9092 PLAINTEXT",
                 "listen=0.0.0.0:9092 insecure.allow=true > PLAINTEXT://0.0.0.0:9092 PLAINTEXT",
                 "listeners=INTERNAL://127.0.0.1:9092,PUBLIC://0.0.0.0:9093"
-                    + " listener.security.protocol.map=INTERNAL:PLAINTEXT,PUBLIC:SASL_SSL > INTERNAL://127.0.0.1:9092"
-                    + " PLAINTEXT, PUBLIC://0.0.0.0:9093 SASL_SSL",
+                        + " listener.security.protocol.map=INTERNAL:PLAINTEXT,PUBLIC:SASL_SSL > INTERNAL://127.0.0.1:9092"
+                        + " PLAINTEXT, PUBLIC://0.0.0.0:9093 SASL_SSL",
                 "listeners=SASL_SSL://:9092,CONTROLLER://:9093 > SASL_SSL://0.0.0.0:9092 SASL_SSL",
                 "listeners=SSL://0.0.0.0:9092 ssl.client.auth=required > SSL://0.0.0.0:9092 SSL",
                 "listeners=SSL://0.0.0.0:9092 listener.name.ssl.ssl.client.auth=required > SSL://0.0.0.0:9092 SSL"

@@ -117,11 +117,11 @@ class OtherDatabasesTest {
     void columnsAreMappedLikeInTheCdcConnector() throws Exception {
         execute(
                 "CREATE TABLE samples (id bigint PRIMARY KEY, yes boolean, price decimal(10, 2), ratio double"
-                    + " precision, name varchar(20), raw varbinary(10), on_day date, clock time(6), at timestamp(6),"
-                    + " zoned timestamp(6) with time zone, code uuid)",
+                        + " precision, name varchar(20), raw varbinary(10), on_day date, clock time(6), at timestamp(6),"
+                        + " zoned timestamp(6) with time zone, code uuid)",
                 "INSERT INTO samples VALUES (1, true, 12.5, 0.25, 'ü', X'01ff', date '2026-03-01', time '10:11:12.5',"
-                    + " timestamp '2026-03-01 10:11:12.123456', timestamp with time zone '2026-03-01 10:11:12+02:00',"
-                    + " '0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11')",
+                        + " timestamp '2026-03-01 10:11:12.123456', timestamp with time zone '2026-03-01 10:11:12+02:00',"
+                        + " '0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11')",
                 "INSERT INTO samples (id) VALUES (2)");
         try (SourceFixture source = new SourceFixture(DATABASE, "mode", "incrementing", "table.whitelist", "samples")) {
             List<SourceRecord> records = source.records(2);

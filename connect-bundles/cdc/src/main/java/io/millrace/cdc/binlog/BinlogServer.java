@@ -41,12 +41,12 @@ record BinlogServer(
 
     private static final String VARIABLES =
             "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image',"
-                + " 'binlog_expire_logs_seconds', 'expire_logs_days', 'log_bin_compress', 'binlog_row_value_options',"
-                + " 'gtid_mode')";
+                    + " 'binlog_expire_logs_seconds', 'expire_logs_days', 'log_bin_compress', 'binlog_row_value_options',"
+                    + " 'gtid_mode')";
     private static final String TABLES =
             "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM"
-                + " VERSIONED') AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')"
-                + " ORDER BY 1, 2";
+                    + " VERSIONED') AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')"
+                    + " ORDER BY 1, 2";
 
     /** Maps Debezium's settings to the drivers' properties. */
     private static final Map<String, List<String>> STORES = Map.of(
@@ -246,8 +246,8 @@ record BinlogServer(
         if (!"none".equals(config.debezium().get("snapshot.locking.mode"))) {
             effects.add(
                     "the initial snapshot blocks all writers while it reads the table definitions (FLUSH TABLES WITH"
-                        + " READ LOCK); snapshot.locking.mode=none avoids the lock, and is safe if no table is altered"
-                        + " during the snapshot");
+                            + " READ LOCK); snapshot.locking.mode=none avoids the lock, and is safe if no table is altered"
+                            + " during the snapshot");
         }
         Duration retention = retention();
         effects.add(

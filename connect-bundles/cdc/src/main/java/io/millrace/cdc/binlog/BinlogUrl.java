@@ -19,7 +19,7 @@ record BinlogUrl(ServerKind kind, String database, Map<String, String> options) 
 
     private static final Pattern PATTERN = Pattern.compile(
             "(?:jdbc:)?(?<scheme>mariadb|mysql)://(?:(?<user>[^:@/?#]*)(?::(?<password>[^@/?#]*))?@)?"
-                + "(?<host>\\[[^\\]]+]|[^:/?#@,\\[\\]]+)(?::(?<port>\\d{1,5}))?(?:/(?<database>[^/?#@]*))?(?:\\?(?<settings>[^#]*))?");
+                    + "(?<host>\\[[^\\]]+]|[^:/?#@,\\[\\]]+)(?::(?<port>\\d{1,5}))?(?:/(?<database>[^/?#@]*))?(?:\\?(?<settings>[^#]*))?");
 
     /** @throws ConfigException with the expected format; the message omits the URL because it contains the password */
     static BinlogUrl parse(String url) {

@@ -23,9 +23,9 @@ final class LogGaps {
 
     private static final String COLUMNS =
             "SELECT table_schema, table_name, column_name, CASE WHEN generation_expression = 'ROW END' THEN 'period'"
-                + " WHEN data_type = 'datetime' THEN 'datetime' ELSE 'compressed' END FROM information_schema.columns"
-                + " WHERE (generation_expression = 'ROW END' OR data_type = 'datetime' OR column_type LIKE"
-                + " '%COMPRESSED*/') AND" + USER_SCHEMAS + " ORDER BY 1, 2, 3";
+                    + " WHEN data_type = 'datetime' THEN 'datetime' ELSE 'compressed' END FROM information_schema.columns"
+                    + " WHERE (generation_expression = 'ROW END' OR data_type = 'datetime' OR column_type LIKE"
+                    + " '%COMPRESSED*/') AND" + USER_SCHEMAS + " ORDER BY 1, 2, 3";
 
     private LogGaps() {}
 

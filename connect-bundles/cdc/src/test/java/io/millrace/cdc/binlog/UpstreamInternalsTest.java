@@ -63,7 +63,7 @@ class UpstreamInternalsTest {
             + " new source and update that lookup";
     private static final Pattern LOOKUP = Pattern.compile(
             "java/lang/Class\\.(forName|get(Declared)?(Field|Method|Constructor)s?)"
-                + "|java/lang/invoke/MethodHandles\\$Lookup\\.find.*|java/lang/reflect/Proxy\\.newProxyInstance|.*\\.loadClass");
+                    + "|java/lang/invoke/MethodHandles\\$Lookup\\.find.*|java/lang/reflect/Proxy\\.newProxyInstance|.*\\.loadClass");
 
     private final DebeziumPlugin plugin = DebeziumPlugin.of(ServerKind.MARIADB);
 

@@ -53,7 +53,7 @@ final class ProduceInput {
             paramLabel = "FORMAT",
             description =
                     "Input format: lines (one value per line), json (records as printed by 'millrace consume --json')"
-                        + " or csv (default: lines, or json if --json is given and the first line is such a record).")
+                            + " or csv (default: lines, or json if --json is given and the first line is such a record).")
     private Format format;
 
     @Option(

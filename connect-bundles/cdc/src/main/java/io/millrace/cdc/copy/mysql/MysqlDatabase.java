@@ -28,7 +28,7 @@ public final class MysqlDatabase implements Database {
     private static final String DRIVER = "org.mariadb.jdbc.Driver";
     private static final Pattern URL = Pattern.compile(
             "(?<scheme>mariadb|mysql)://(?<user>[^:@/?#]+)(?::(?<password>[^@/?#]*))?@(?<host>\\[[0-9a-fA-F:.]+]|[\\w.-]+)"
-                + "(?::(?<port>\\d{1,5}))?/(?<database>[^/?#@]+)(?:\\?sslmode=(?<ssl>disable|require|verify-ca|verify-full))?");
+                    + "(?::(?<port>\\d{1,5}))?/(?<database>[^/?#@]+)(?:\\?sslmode=(?<ssl>disable|require|verify-ca|verify-full))?");
     private static final String SESSION = "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode ="
             + " 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', sql_quote_show_create = 1,"
             + " net_write_timeout = 3600, wait_timeout = 604800, sql_safe_updates = 0, sql_select_limit ="
@@ -49,8 +49,8 @@ public final class MysqlDatabase implements Database {
                 || Pattern.compile("%(?![0-9a-fA-F]{2})").matcher(url).find()) {
             throw new ConfigException(
                     "database.url must have the form mariadb://user:password@host:port/database, optionally with"
-                        + " ?sslmode=disable, require, verify-ca or verify-full; in the password write %40 for @, %2F"
-                        + " for /, %3F for ?, %23 for # and %25 for %");
+                            + " ?sslmode=disable, require, verify-ca or verify-full; in the password write %40 for @, %2F"
+                            + " for /, %3F for ?, %23 for # and %25 for %");
         }
         scheme = parts.group("scheme");
         user = decode(parts.group("user"));

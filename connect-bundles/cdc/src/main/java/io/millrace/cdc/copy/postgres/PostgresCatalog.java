@@ -26,7 +26,7 @@ final class PostgresCatalog {
             "n.nspname !~ '^pg_' AND n.nspname NOT IN ('information_schema', 'millrace_copy', 'millrace_dropped')";
     static final String SEQUENCE_OPTIONS =
             "' INCREMENT BY ' || s.seqincrement || ' MINVALUE ' || s.seqmin || ' MAXVALUE ' || s.seqmax || ' START"
-                + " WITH ' || s.seqstart || ' CACHE ' || s.seqcache || CASE WHEN s.seqcycle THEN ' CYCLE' ELSE '' END";
+                    + " WITH ' || s.seqstart || ' CACHE ' || s.seqcache || CASE WHEN s.seqcycle THEN ' CYCLE' ELSE '' END";
 
     private static final String TABLES = """
         SELECT c.oid, n.nspname, c.relname, c.relpersistence, c.relreplident, c.relfilenode, pg_get_expr(c.relpartbound, c.oid),
