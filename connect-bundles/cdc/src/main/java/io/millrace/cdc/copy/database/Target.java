@@ -80,7 +80,7 @@ public interface Target extends AutoCloseable {
     /** Attaches the table to the given parents. Idempotent. */
     void attach(TargetTable table, List<TableName> parents) throws SQLException;
 
-    /** Saves columns, or all if none are given, in a new table, and returns its name. */
+    /** Saves columns, or all if none are given, in a new table, and returns its name. Commits first. */
     TableName archive(TableName table, List<String> columns) throws SQLException;
 
     void drop(TableName table) throws SQLException;

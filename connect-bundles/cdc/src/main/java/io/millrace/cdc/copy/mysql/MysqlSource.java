@@ -140,7 +140,7 @@ final class MysqlSource implements Source {
     public List<String> omissions() throws SQLException {
         List<String> omissions = new ArrayList<>(skippedObjects());
         try {
-            sql.text("SELECT 1 FROM millrace_copy_absent");
+            sql.text("SELECT 1 FROM millrace_copy_privilege_probe");
         } catch (SQLException e) {
             // The server admits that a table does not exist only to a user who may read all tables.
             if (e.getErrorCode() == 1142) {

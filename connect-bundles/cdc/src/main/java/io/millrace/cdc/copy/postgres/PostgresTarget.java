@@ -296,7 +296,9 @@ final class PostgresTarget implements Target {
 
     @Override
     public TableName archive(TableName table, List<String> columns) throws SQLException {
+        sql.text(SERIALIZE);
         create(List.of(Dependency.schema(ARCHIVE)));
+        commit();
         TableName archive;
         int number = 1;
         do {
