@@ -24,7 +24,8 @@ class ReleasedSettingsTest {
     private static final Path STREAMS = Path.of("../../../streams-bundle");
     /** Job settings are declared nowhere, so they are found where the engines read them. */
     private static final Pattern JOB_KEY = Pattern.compile(
-            "(?:number\\(spec, |spec\\.config\\(\\)\\.(?:get|getOrDefault|containsKey)\\(|String KEY = )\"([a-z.]+)\"");
+            "(?:number\\(spec, |spec\\.config\\(\\)\\.(?:get|getOrDefault|containsKey)\\(|String (?:KEY|SETTING) ="
+                    + " )\"([a-z.]+)\"");
 
     @Test
     void settingsAreTheReleasedOnes() throws IOException {
