@@ -167,8 +167,7 @@ public final class RoutePermissions {
                             "PUT /users/*",
                             "DELETE /users/*"),
                     // The console's data and the REST proxy use Kafka clients that act as the caller. The schema
-                    // registry
-                    // checks the ACLs of each subject's topic.
+                    // registry checks the ACLs of each subject's topic.
                     Stream.of(
                                     "/console/data/**",
                                     "/v3/**",
