@@ -24,8 +24,8 @@ class GateRulesTest {
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
     private static final Pattern OWN_SEED = Pattern.compile(
             "new (Splittable)?Random\\((System\\.\\w+\\(\\))?\\)|ThreadLocalRandom\\.current\\(|Math\\.random\\(|(?i:seed)[^;\\n"
-                + "=]*= [^;\\n"
-                + "]*System\\.(nanoTime|currentTime)");
+                    + "=]*= [^;\\n"
+                    + "]*System\\.(nanoTime|currentTime)");
     private static final Pattern HAS_TESTS = Pattern.compile("(?m)^\\s*@(Test|ParameterizedTest|TestFactory)\\b");
     private static final Pattern SWITCHED_OFF = Pattern.compile("(?m)^\\s*@(Disabled|Enabled)\\w*");
     private static final Pattern TIME_BOUND = Pattern.compile(
