@@ -110,7 +110,9 @@ final class TableBatch {
     /** @return null if the row is rejected */
     private String[] newRow(Change change) {
         try {
-            return mapper.convert(change.after());
+            // Fetched values must not end up in the change, because its frame outlives the flush.
+            return mapper.convert(
+                    change.omitted() == null ? change.after() : change.after().clone());
         } catch (InvalidValueException e) {
             rejections.add(mapper.describeMaskedRow(change.after()), e.getMessage());
             return null;
