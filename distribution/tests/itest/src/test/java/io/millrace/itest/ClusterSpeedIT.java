@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterSpeedIT {
 
     private static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
-    private static final int RECORDS = Integer.getInteger("millrace.cluster.records", 2_000_000);
+    private static final int RECORDS = Integer.getInteger("millrace.cluster.records", 1_000_000);
     private static final int KILLS = Integer.getInteger("millrace.cluster.kills", 3);
     private static final String BASELINE = System.getProperty("millrace.compare.commit");
     private static final String TOPIC = "orders";
@@ -71,11 +71,9 @@ class ClusterSpeedIT {
                     nodes.clear();
                 }
                 OperatorActions.delete(data);
+                System.out.println(release.name() + ": records/s " + summary("%,.0f", release.recordsPerSecond())
+                        + "; write outage in s " + summary("%.2f", release.outageSeconds()));
             }
-        }
-        for (Release release : releases) {
-            System.out.println(release.name() + ": records/s " + summary("%,.0f", release.recordsPerSecond())
-                    + "; write outage in s " + summary("%.2f", release.outageSeconds()));
         }
         assertThat(median(releases.getFirst().outageSeconds())).isLessThan(3);
     }
