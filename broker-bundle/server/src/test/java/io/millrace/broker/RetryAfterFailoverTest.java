@@ -57,9 +57,30 @@ class RetryAfterFailoverTest {
         }
     }
 
+    @Test
+    void theyAreStillDuplicatesAfterTheNewLeaderRestarts() throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 3, Map.of())) {
+            cluster.create(TOPIC, List.of(3, 2, 1), Map.of());
+            cluster.awaitInSync(TOPIC);
+            produce(cluster, 0, IN_FLIGHT);
+
+            cluster.stop(3);
+            cluster.awaitPartition(TOPIC, partition -> leader(partition) == 2);
+            produce(cluster, IN_FLIGHT, TOTAL);
+            cluster.stop(1, 2);
+            cluster.start(1, 2);
+            cluster.awaitPartition(TOPIC, partition -> leader(partition) > 0);
+            produce(cluster, 0, IN_FLIGHT);
+
+            cluster.assertValues(
+                    TOPIC, IntStream.range(0, TOTAL).mapToObj(Integer::toString).toList());
+        }
+    }
+
     /** Sends one batch per sequence number to the leader, and expects that number as its offset. */
     private static void produce(RestartableCluster cluster, int from, int to) throws Exception {
-        Set<Errors> retriable = Set.of(Errors.NOT_LEADER_OR_FOLLOWER, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        Set<Errors> retriable =
+                Set.of(Errors.NOT_LEADER_OR_FOLLOWER, Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.NOT_ENOUGH_REPLICAS);
         try (WireClient wire =
                 new WireClient(cluster.node(leader(cluster.partition(TOPIC))).advertised())) {
             for (int sequence : IntStream.range(from, to).toArray()) {

@@ -32,7 +32,7 @@ final class ProducerState {
     /**
      * The last batches that former leaders appended. The limit of five requests is per connection: while they are still
      * in flight to an unresponsive leader, a client sends any number of later batches to the new one, and only then
-     * retries them. Not part of a snapshot.
+     * retries them.
      */
     private List<Batch> ofFormerLeaders = List.of();
     private int leaderEpoch = -1;
@@ -43,12 +43,14 @@ final class ProducerState {
     }
 
     /** A state read from a snapshot. */
-    ProducerState(long producerId, short epoch, int coordinatorEpoch, long lastTimestamp, long transactionStart, List<Batch> kept) {
+    ProducerState(long producerId, short epoch, int coordinatorEpoch, long lastTimestamp, long transactionStart, List<Batch> kept,
+            List<Batch> ofFormerLeaders) {
         this(producerId, epoch);
         this.coordinatorEpoch = coordinatorEpoch;
         this.lastTimestamp = lastTimestamp;
         this.transactionStart = transactionStart;
         batches.addAll(kept);
+        this.ofFormerLeaders = List.copyOf(ofFormerLeaders);
     }
 
     /** @return the batch that this one repeats, or null */
@@ -170,6 +172,10 @@ final class ProducerState {
     /** The kept batches but for the last, in order. */
     List<Batch> earlier() {
         return batches.stream().limit(Math.max(0, batches.size() - 1)).toList();
+    }
+
+    List<Batch> ofFormerLeaders() {
+        return ofFormerLeaders;
     }
 
     Batch last() {

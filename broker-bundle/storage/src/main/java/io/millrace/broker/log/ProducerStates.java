@@ -217,12 +217,13 @@ final class ProducerStates {
     /**
      * Kafka's producer snapshot: version, CRC-32C of what follows, entries with the last batch of each producer. The batches before it follow as
      * our own: a client may repeat any of its last five after a restart. Kafka's readers pass over what stands behind the entries.
+     * The batches of former leaders are stored under the complement of the producer id, which is negative, so earlier releases ignore them.
      */
     ByteBuffer snapshot() {
         List<ProducerState> all = new ArrayList<>(producers.values());
         int earlier = 0;
         for (ProducerState producer : all) {
-            earlier += producer.earlier().size();
+            earlier += producer.earlier().size() + producer.ofFormerLeaders().size();
         }
         ByteBuffer snapshot = ByteBuffer.allocate(HEADER_BYTES + all.size() * ENTRY_BYTES + Integer.BYTES + earlier * EARLIER_BYTES);
         snapshot.putShort(SNAPSHOT_VERSION).putInt(0).putInt(all.size());
@@ -235,13 +236,18 @@ final class ProducerStates {
         }
         snapshot.putInt(earlier);
         for (ProducerState producer : all) {
-            for (ProducerState.Batch batch : producer.earlier()) {
-                snapshot.putLong(producer.producerId()).putInt(batch.firstSequence()).putInt(batch.lastSequence()).putLong(batch.firstOffset())
-                        .putLong(batch.lastOffset()).putLong(batch.timestamp());
-            }
+            putBatches(snapshot, producer.producerId(), producer.earlier());
+            putBatches(snapshot, ~producer.producerId(), producer.ofFormerLeaders());
         }
         snapshot.putInt(2, crc(snapshot.array(), 6, snapshot.capacity()));
         return snapshot.flip();
+    }
+
+    private static void putBatches(ByteBuffer snapshot, long key, List<ProducerState.Batch> batches) {
+        for (ProducerState.Batch batch : batches) {
+            snapshot.putLong(key).putInt(batch.firstSequence()).putInt(batch.lastSequence()).putLong(batch.firstOffset())
+                    .putLong(batch.lastOffset()).putLong(batch.timestamp());
+        }
     }
 
     /** @return whether the snapshot was whole; if not, the state is empty and must be rebuilt from the log */
@@ -275,7 +281,7 @@ final class ProducerStates {
                 batches.add(new ProducerState.Batch(lastSequence < delta && lastSequence >= 0 ? Integer.MAX_VALUE - (delta - lastSequence) + 1
                         : lastSequence - delta, lastSequence, lastOffset - delta, lastOffset, timestamp));
             }
-            producers.put(id, new ProducerState(id, epoch, coordinatorEpoch, timestamp, start, batches));
+            producers.put(id, new ProducerState(id, epoch, coordinatorEpoch, timestamp, start, batches, earlier.getOrDefault(~id, List.of())));
             if (start != ProducerState.NO_TRANSACTION) {
                 openTransactions.put(start, id);
             }
