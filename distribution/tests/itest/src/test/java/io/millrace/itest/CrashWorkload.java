@@ -96,6 +96,7 @@ final class CrashWorkload implements AutoCloseable {
         int[] transactionsBefore = transactions.stream().mapToInt(TransactionalWriter::committed).toArray();
         await("every writer to get on", () -> IntStream.range(0, before.length).allMatch(i -> writers.get(i).acknowledgedCount() > before[i] + 20)
                 && IntStream.range(0, transactionsBefore.length).allMatch(i -> transactions.get(i).committed() > transactionsBefore[i] + 2));
+        assertThat(writers.stream().flatMap(writer -> writer.failures().stream())).as("sends that failed").isEmpty();
     }
 
     /** Creates a topic, whose creation is acknowledged on return. */
