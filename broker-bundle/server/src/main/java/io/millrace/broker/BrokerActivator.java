@@ -2,12 +2,14 @@ package io.millrace.broker;
 
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
+import java.util.Optional;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -30,12 +32,20 @@ public final class BrokerActivator implements BundleActivator {
             server = BrokerServer.start(BrokerConfig.of(NodeConfig.of(context)));
         }
         server.onExclusion(this::halt);
+        server.validateSchemaIdsWith((id, topic, isKey, strategy) -> schemaRegistry(context).isRegistered(id, topic, isKey, strategy));
         cluster = context.registerService(Cluster.class, server.shared(), null);
         localLogs = context.registerService(LocalLogs.class, server.localLogs(), null);
         access = context.registerService(Access.class, server.access(), null);
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
+    }
+
+    /** The registry's bundle starts after this one. */
+    private static SchemaIdValidator schemaRegistry(BundleContext context) {
+        return Optional.ofNullable(context.getServiceReference(SchemaIdValidator.class))
+                .map(context::getService)
+                .orElseThrow(() -> new IllegalStateException("it is not running"));
     }
 
     /**

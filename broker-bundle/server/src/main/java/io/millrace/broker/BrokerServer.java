@@ -3,6 +3,7 @@ package io.millrace.broker;
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.GroupMember;
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
@@ -344,6 +345,11 @@ public final class BrokerServer implements Broker, AutoCloseable {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
         return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, security.health()).flatMap(check -> check.findings().stream()).toList();
+    }
+
+    /** @see Handlers#validateSchemaIdsWith */
+    void validateSchemaIdsWith(SchemaIdValidator validator) {
+        handlers.validateSchemaIdsWith(validator);
     }
 
     /** @see Cluster#onExclusion */

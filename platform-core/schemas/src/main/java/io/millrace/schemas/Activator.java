@@ -1,5 +1,6 @@
 package io.millrace.schemas;
 
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.schema.SchemaRegistry;
 import org.osgi.framework.BundleActivator;
@@ -14,7 +15,11 @@ public final class Activator implements BundleActivator {
     public void start(BundleContext context) {
         registry = new LazyRegistry(context);
         context.registerService(
-                new String[] {HttpResource.class.getName(), SchemaRegistry.class.getName()}, registry, null);
+                new String[] {
+                    HttpResource.class.getName(), SchemaRegistry.class.getName(), SchemaIdValidator.class.getName()
+                },
+                registry,
+                null);
     }
 
     @Override

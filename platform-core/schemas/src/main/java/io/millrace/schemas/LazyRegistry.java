@@ -3,6 +3,7 @@ package io.millrace.schemas;
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Identity;
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
@@ -18,7 +19,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /** Opens the registry on its first use, so that an unused one costs no startup time, threads or memory. Thread-safe. */
-final class LazyRegistry implements HttpResource, SchemaRegistry, AutoCloseable {
+final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValidator, AutoCloseable {
 
     /** Serializers ask for {@code associations} first, and carry on only after a 404. */
     private static final Set<String> PATHS =
@@ -62,6 +63,11 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, AutoCloseable 
     @Override
     public <C> C newAvroConverter(Class<C> converterInterface) {
         return converterInterface.cast(new AvroConverter(() -> open().client()));
+    }
+
+    @Override
+    public boolean isRegistered(int schemaId, String topic, boolean isKey, SubjectNameStrategy strategy) {
+        return open().validator().isRegistered(schemaId, topic, isKey, strategy);
     }
 
     private LocalRegistry open() {

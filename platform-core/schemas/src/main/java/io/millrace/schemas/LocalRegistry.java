@@ -3,6 +3,7 @@ package io.millrace.schemas;
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Identity;
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.schema.RegisteredSchema;
@@ -82,6 +83,10 @@ final class LocalRegistry implements AutoCloseable {
             SubjectVersion registered = store.write(state -> new Registrar(parser).register(state, registration));
             return store.peek(state -> parse(state, registered));
         });
+    }
+
+    SchemaIdValidator validator() {
+        return new SubjectValidator(store, parser);
     }
 
     SchemaClient client() {

@@ -1,5 +1,6 @@
 package io.millrace.broker.handler;
 
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.delegation.DelegationTokens;
 import io.millrace.broker.fetch.Fetch;
@@ -141,6 +142,11 @@ public final class Handlers implements ServedVersions {
                 throw failure;
             };
         }
+    }
+
+    /** Until this is called, topics with schema id validation reject all schema ids with a retriable error. */
+    public void validateSchemaIdsWith(SchemaIdValidator validator) {
+        ((Produce) byKey[ApiKeys.PRODUCE.id]).validateSchemaIdsWith(validator);
     }
 
     /** Fetches that wait, and their sessions. */

@@ -1,10 +1,12 @@
 package io.millrace.broker.handler;
 
+import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.broker.coordinator.Decided;
 import io.millrace.broker.log.PartitionLog.Appended;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.RefusedRecordsException.Refused;
 import io.millrace.broker.log.RefusedRecordsException;
+import io.millrace.broker.log.SchemaIdCheck;
 import io.millrace.broker.log.Verification;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
@@ -66,11 +68,18 @@ final class Produce implements Handler {
     private final ClusterMetadata metadata;
     private final TransactionGate transactions;
     private final Traffic traffic;
+    private volatile SchemaIdValidator schemas = (_, _, _, _) -> {
+        throw new IllegalStateException("it is not running");
+    };
 
     Produce(ClusterMetadata metadata, TransactionGate transactions, Traffic traffic) {
         this.metadata = metadata;
         this.transactions = transactions;
         this.traffic = traffic;
+    }
+
+    void validateSchemaIdsWith(SchemaIdValidator validator) {
+        schemas = validator;
     }
 
     @Override
@@ -210,7 +219,7 @@ final class Produce implements Handler {
         }
         try {
             part.bytes = part.records.sizeInBytes();
-            part.appended = part.led.log().append(part.records, Origin.CLIENT, part.led.leaderEpoch(), acks == ALL, part.verification);
+            part.appended = SchemaIdCheck.isEnabled(part.led.log().config()) ? checkSchemaIdsAndAppend(part, acks) : appendToLog(part, acks);
         } catch (RefusedRecordsException refused) {
             part.fail(call, refused.error());
             part.refused = refused.records();
@@ -223,6 +232,28 @@ final class Produce implements Handler {
         } finally {
             part.records = null;
         }
+    }
+
+    private static Appended appendToLog(Part part, short acks) {
+        return part.led.log().append(part.records, Origin.CLIENT, part.led.leaderEpoch(), acks == ALL, part.verification);
+    }
+
+    /**
+     * The log accepts any sequence number from a producer that it does not know. So that a later batch cannot overtake a first one that must be
+     * retried, the lowest sequence number is remembered until an append succeeds, as it is for a transaction.
+     */
+    private Appended checkSchemaIdsAndAppend(Part part, short acks) {
+        RecordBatch batch = part.records.firstBatch();
+        boolean tracksSequence = batch.hasProducerId() && !batch.isTransactional();
+        if (tracksSequence) {
+            part.verification = part.led.log().producers().verify(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), false);
+        }
+        new SchemaIdCheck(part.partition, part.led.log().config(), schemas).check(part.records);
+        Appended appended = appendToLog(part, acks);
+        if (tracksSequence) {
+            part.led.log().producers().refused(batch.producerId(), part.verification);
+        }
+        return appended;
     }
 
     /** What was there already is a request but no message. */

@@ -60,6 +60,7 @@ public final class ConfigChanges {
         TopicImage topic = image.topic(name)
                 .orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
         Map<String, String> config = publisher.defaults().check(change.apply(topic.config()));
+        MetadataVersion.checkTopicConfig(image, config);
         if (validateOnly || config.equals(topic.config())) {
             return;
         }

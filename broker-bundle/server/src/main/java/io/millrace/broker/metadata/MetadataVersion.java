@@ -1,7 +1,9 @@
 package io.millrace.broker.metadata;
 
+import io.millrace.broker.config.SchemaValidationKeys;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
  * Which metadata records a cluster may write. Each node registers the highest version that it can read, and the version
@@ -19,13 +21,27 @@ public final class MetadataVersion {
     /** Partitions have a last known ELR, and nodes describe their logs to the controller. */
     public static final short UNCLEAN_RECOVERY = 1;
 
-    public static final short LATEST = UNCLEAN_RECOVERY;
+    /** Topics may have the {@link SchemaValidationKeys}, on which earlier releases fail. */
+    public static final short SCHEMA_VALIDATION = 2;
+
+    public static final short LATEST = SCHEMA_VALIDATION;
 
     private MetadataVersion() {}
 
     /** Returns the highest version that a node with these registered features can read. */
     public static short supportedBy(Map<String, Short> features) {
         return features.getOrDefault(FEATURE, INITIAL);
+    }
+
+    /** @throws InvalidConfigurationException if a node of the cluster may not know one of the topic settings */
+    static void checkTopicConfig(ClusterImage image, Map<String, String> config) {
+        short version = image.nodes().metadataVersion();
+        for (String name : config.keySet()) {
+            if (SchemaValidationKeys.contains(name) && !image.nodes().isEmpty() && version < SCHEMA_VALIDATION) {
+                throw new InvalidConfigurationException(name + " requires metadata version " + SCHEMA_VALIDATION
+                        + ", but the cluster is at " + version + "; upgrade all nodes first");
+            }
+        }
     }
 
     /**

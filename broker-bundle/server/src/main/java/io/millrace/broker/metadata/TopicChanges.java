@@ -37,6 +37,7 @@ public final class TopicChanges {
      * @throws InvalidConfigurationException naming the first setting that is unknown or has an invalid value
      */
     public Map<String, String> checkConfig(Map<String, String> config) {
+        MetadataVersion.checkTopicConfig(writer.image(), config);
         return publisher.defaults().check(config);
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
-/** The properties of topics: Kafka 4.4's by name, type, default and bounds, and {@code write.caching} of ours. */
+/** The properties of topics: Kafka 4.4's by name, type, default and bounds, {@code write.caching} of ours, and the {@link SchemaValidationKeys}. */
 public final class TopicKeys {
 
     /** Stands in for {@code segment.bytes} without its lower bound, so that tests see many segments without writing much. */
@@ -100,6 +100,9 @@ public final class TopicKeys {
                 "Whether a replica that may lack acknowledged records can be elected leader when no other can", "unclean.leader.election.enable");
         key("write.caching", Type.BOOLEAN, "false", Allowed.any(),
                 "Whether acks=all is acknowledged before the fsync. This is faster, but a power failure can lose acknowledged records", "log.write.caching");
+        for (SchemaValidationKeys field : SchemaValidationKeys.values()) {
+            field.definitions().forEach(key -> KEYS.put(key.name(), key));
+        }
     }
 
     static {

@@ -35,7 +35,7 @@ class KafkaKeysTest {
     void everyPropertyOfKafkasTopicsIsOursWithItsTypeAndDefault() {
         Map<String, String> kafka = new TreeMap<>();
         KafkaFacts.read("topic-definitions.txt").forEach(key -> kafka.put(key[0], key[1] + " " + key[2]));
-        Map<String, String> ours = TopicKeys.all().stream().filter(key -> !key.name().equals("write.caching"))
+        Map<String, String> ours = TopicKeys.all().stream().filter(key -> !key.name().equals("write.caching") && !SchemaValidationKeys.contains(key.name()))
                 .collect(Collectors.toMap(ConfigKey::name, key -> key.type() + " " + key.defaultValue()));
         assertThat(ours).containsExactlyInAnyOrderEntriesOf(kafka);
     }

@@ -78,6 +78,15 @@ class SchemaRegistryFaultsIT {
                 assertThat(RegistryClient.of(node).schema(entry.getKey())).isEqualTo(entry.getValue());
             }
         }
+        assertThatEveryLeaderValidatesANewId();
+    }
+
+    private void assertThatEveryLeaderValidatesANewId() throws Exception {
+        RegistryClient registry = new RegistryClient(nodes.getLast());
+        registry.createValidatedTopic("validated", "TopicNameStrategy");
+        int id = registry.register("validated-value", "AVRO", numbered(1000));
+
+        assertThat(registry.acceptedIds("validated", List.of(id, 1, id + 1))).containsExactly(id);
     }
 
     private Path data(int node) {

@@ -85,6 +85,26 @@ class SchemaRegistryIT {
     }
 
     @Test
+    void theBrokerAcceptsOnlyIdsOfTheSubjectThatTheStrategyNames() throws Exception {
+        String nested = "syntax = 'proto3'; package shop; message Cart { message Item {} }";
+        int byTopic = registry.register("Topic-value", "AVRO", RegistryClient.numbered(1));
+        int ofKeys = registry.register("Topic-key", "AVRO", RegistryClient.numbered(2));
+        int byRecord = registry.register("shop.Cart.Item", "PROTOBUF", nested);
+        int byBoth = registry.register("TopicRecord-Refund", "JSON", "{'title': 'Refund'}");
+        int misnamed = registry.register("TopicRecord-g", "AVRO", RegistryClient.numbered(3));
+        List<Integer> ids = List.of(byTopic, ofKeys, byRecord, byBoth, misnamed, 999_999);
+
+        Map<String, List<Integer>> accepted = new HashMap<>();
+        for (String strategy : List.of("Topic", "Record", "TopicRecord")) {
+            registry.createValidatedTopic(strategy, strategy + "NameStrategy");
+            accepted.put(strategy, registry.acceptedIds(strategy, ids));
+        }
+        assertThat(accepted)
+                .isEqualTo(
+                        Map.of("Topic", List.of(byTopic), "Record", List.of(byRecord), "TopicRecord", List.of(byBoth)));
+    }
+
+    @Test
     void theSecondPortServesOnlyTheRegistry() throws Exception {
         Map<String, Integer> statuses = new HashMap<>();
         try (HttpClient http = HttpClient.newHttpClient()) {

@@ -100,6 +100,11 @@ public final class AvroSchema implements ParsedSchema {
         return format == TextFormat.RESOLVED ? schema.toString() : text;
     }
 
+    @Override
+    public List<String> recordNames() {
+        return List.of(schema.getFullName());
+    }
+
     /** Avro's own equality ignores {@code doc}, and its canonical form drops logical types, so neither is used. */
     @Override
     public boolean isSameAs(ParsedSchema stored, boolean normalize) {

@@ -21,6 +21,9 @@ public interface ParsedSchema {
         return text();
     }
 
+    /** Returns the full names of the types that a record may have, from which serializers derive subject names. */
+    List<String> recordNames();
+
     /**
      * Whether registering this schema would repeat {@code stored}, which has the same type and references.
      *

@@ -62,6 +62,11 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
+    public List<String> recordNames() {
+        return root.hasNonNull("title") ? List.of(root.get("title").asText()) : List.of();
+    }
+
+    @Override
     public boolean isSameAs(ParsedSchema stored, boolean normalize) {
         return normalize ? root.equals(((JsonSchema) stored).root) : text().equals(stored.text());
     }

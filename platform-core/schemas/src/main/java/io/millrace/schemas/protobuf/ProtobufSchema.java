@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A {@code .proto} file. A record names its message type; encoding uses the file's first message. */
 public final class ProtobufSchema implements ParsedSchema {
@@ -70,6 +71,17 @@ public final class ProtobufSchema implements ParsedSchema {
         return format == TextFormat.SERIALIZED
                 ? Base64.getEncoder().encodeToString(file.qualified().toByteArray())
                 : text;
+    }
+
+    @Override
+    public List<String> recordNames() {
+        return withNestedTypes(file.descriptor().getMessageTypes())
+                .map(Descriptor::getFullName)
+                .toList();
+    }
+
+    private static Stream<Descriptor> withNestedTypes(List<Descriptor> types) {
+        return types.stream().flatMap(type -> Stream.concat(Stream.of(type), withNestedTypes(type.getNestedTypes())));
     }
 
     /**

@@ -8,8 +8,13 @@ import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SubjectVersion;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -55,6 +60,7 @@ public final class RegistryStore implements AutoCloseable {
     private long completedRead;
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile long refreshedAt = System.nanoTime();
+    private volatile Future<?> overdueRead = CompletableFuture.completedFuture(null);
 
     private final Lock writerLock = new ReentrantLock(true);
     /** Whether this node was the log's writer when it last tried. Guarded by the writer lock. */
@@ -87,10 +93,40 @@ public final class RegistryStore implements AutoCloseable {
         if (known.isEmpty()) {
             return read(query);
         }
+        refreshIfOld();
+        return known;
+    }
+
+    /**
+     * Like {@link #find}, for a caller that must not block for long. The read continues in the background after a
+     * timeout, and until it ends, further calls that find nothing fail at once.
+     */
+    public <T> Optional<T> findWithin(Duration timeout, Function<RegistryState, Optional<T>> query) {
+        Optional<T> known = peek(query);
+        if (known.isPresent()) {
+            refreshIfOld();
+            return known;
+        }
+        if (overdueRead.isDone()) {
+            FutureTask<Optional<T>> read = new FutureTask<>(() -> read(query));
+            Thread.ofVirtual().name("schemas-read").start(read);
+            try {
+                return read.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException _) {
+                overdueRead = read;
+            } catch (ExecutionException e) {
+                throw new RegistryException(ErrorCode.STORE_FAILED, e.getCause().getMessage(), e.getCause());
+            } catch (InterruptedException e) {
+                throw interrupted(e);
+            }
+        }
+        throw new RegistryException(ErrorCode.STORE_TIMED_OUT, "the schema topic is still being read");
+    }
+
+    private void refreshIfOld() {
         if (System.nanoTime() - refreshedAt > REFRESH_INTERVAL.toNanos() && isRefreshing.compareAndSet(false, true)) {
             Thread.ofVirtual().name("schemas-refresh").start(this::refresh);
         }
-        return known;
     }
 
     private void refresh() {
