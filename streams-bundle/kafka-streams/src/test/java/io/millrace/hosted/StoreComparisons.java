@@ -150,8 +150,9 @@ final class StoreComparisons {
     private static Object useWindows(WindowStore<String, Object> store, Record<String, String> record) {
         long start = record.timestamp() / 10 * 10;
         store.put(record.key(), value(store, record), start);
-        // Kafka Streams does not specify the order of different keys.
-        return list(store.fetch(record.key(), start - 30, start)) + " " + sorted(store.fetchAll(start - 20, start));
+        return list(store.fetch(record.key(), start - 30, start)) + " "
+                + inStoreOrder(store, store.fetchAll(start - 20, start))
+                + inStoreOrder(store, store.backwardFetch("k1", "k3", start - 20, start));
     }
 
     private static Object useSessions(SessionStore<String, String> store, Record<String, String> record) {
@@ -163,7 +164,7 @@ final class StoreComparisons {
                 near.stream().mapToLong(session -> session.key.window().end()).reduce(time, Math::max);
         near.forEach(session -> store.remove(session.key));
         store.put(new Windowed<>(record.key(), new SessionWindow(start, end)), record.value());
-        return near + " " + sorted(store.findSessions("k1", "k3", time - 20, time));
+        return near + " " + inStoreOrder(store, store.findSessions("k1", "k3", time - 20, time));
     }
 
     private static Object useVersions(VersionedKeyValueStore<String, String> store, Record<String, String> record) {
@@ -181,7 +182,9 @@ final class StoreComparisons {
         }
     }
 
-    private static List<String> sorted(KeyValueIterator<?, ?> iterator) {
-        return list(iterator).stream().map(KeyValue::toString).sorted().toList();
+    /** Sorts the entries of a cached store, because Kafka's order depends on which of them are in the cache. */
+    private static List<String> inStoreOrder(StateStore store, KeyValueIterator<?, ?> iterator) {
+        Stream<String> entries = list(iterator).stream().map(KeyValue::toString);
+        return (store.name().endsWith("-cached") ? entries.sorted() : entries).toList();
     }
 }

@@ -44,6 +44,7 @@ final class ChangeBuffer {
     private final boolean cached;
     private final Format format;
     private final List<PendingChange> unlogged = new ArrayList<>();
+    private final StorePosition position = new StorePosition();
     private InternalProcessorContext<?, ?> context;
     private Consumer<PendingChange> onDelete;
     private Runnable growthListener = () -> {};
@@ -79,6 +80,15 @@ final class ChangeBuffer {
         logged = false;
     }
 
+    /** Returns whether updates wait in the cache until the next flush. */
+    boolean isCaching() {
+        return cached && !forwardImmediately;
+    }
+
+    Position position() {
+        return position.get();
+    }
+
     void onGrowth(Runnable callback) {
         growthListener = callback;
     }
@@ -105,6 +115,7 @@ final class ChangeBuffer {
             }
         }
         change.recordContext = context.recordContext();
+        position.advance(change.recordContext);
         if (cached) {
             if (change.awaitingForward) {
                 unlink(change);

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
 import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
@@ -153,7 +154,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
     private NavigableMap<Bytes, StoreEntry> between(Bytes from, Bytes to) {
         NavigableMap<Bytes, StoreEntry> all = sorted();
-        if (from != null && to != null && from.compareTo(to) > 0) {
+        if (KeyRange.warnIfReversed(name, from, to)) {
             return Collections.emptyNavigableMap();
         }
         NavigableMap<Bytes, StoreEntry> tail = from == null ? all : all.tailMap(from, true);
@@ -263,7 +264,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
     @Override
     public Position getPosition() {
-        return Position.emptyPosition();
+        return changes.position();
     }
 
     @Override
@@ -332,6 +333,9 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
         @Override
         public boolean hasNext() {
+            if (persistent && !open) {
+                throw new InvalidStateStoreException("store " + name + " is closed");
+            }
             while (next == null && entries.hasNext()) {
                 Map.Entry<Bytes, StoreEntry> entry = entries.next();
                 byte[] value = originalValue(entry.getValue());

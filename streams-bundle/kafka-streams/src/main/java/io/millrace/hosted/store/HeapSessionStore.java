@@ -3,6 +3,7 @@ package io.millrace.hosted.store;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.kstream.internals.SessionWindow;
@@ -59,42 +60,42 @@ final class HeapSessionStore extends SegmentedHeapStore implements SessionStore<
         return get(key, end, start);
     }
 
-    private static KeyValueIterator<Windowed<Bytes>, byte[]> sessions(List<TimedEntry> entries) {
-        return SnapshotIterator.windows(entries, HeapSessionStore::session);
+    private KeyValueIterator<Windowed<Bytes>, byte[]> sessions(Supplier<List<TimedEntry>> query, boolean backward) {
+        return new SnapshotIterator<>(this, query, backward, HeapSessionStore::session);
     }
 
     private List<TimedEntry> find(Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
-        return segments.fetch(keyFrom, keyTo, earliestEnd, Long.MAX_VALUE).stream()
+        return entriesBetween(keyFrom, keyTo, earliestEnd, Long.MAX_VALUE).stream()
                 .filter(entry -> entry.tieBreaker <= latestStart)
                 .toList();
     }
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> findSessions(long earliestEnd, long latestEnd) {
-        return sessions(segments.fetch(null, null, earliestEnd, latestEnd));
+        return sessions(() -> entriesBetween(null, null, earliestEnd, latestEnd), false);
     }
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> findSessions(Bytes key, long earliestEnd, long latestStart) {
-        return sessions(find(key, key, earliestEnd, latestStart));
+        return sessions(() -> find(key, key, earliestEnd, latestStart), false);
     }
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFindSessions(
             Bytes key, long earliestEnd, long latestStart) {
-        return sessions(find(key, key, earliestEnd, latestStart).reversed());
+        return sessions(() -> find(key, key, earliestEnd, latestStart), true);
     }
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> findSessions(
             Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
-        return sessions(find(keyFrom, keyTo, earliestEnd, latestStart));
+        return sessions(() -> find(keyFrom, keyTo, earliestEnd, latestStart), false);
     }
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFindSessions(
             Bytes keyFrom, Bytes keyTo, long earliestEnd, long latestStart) {
-        return sessions(find(keyFrom, keyTo, earliestEnd, latestStart).reversed());
+        return sessions(() -> find(keyFrom, keyTo, earliestEnd, latestStart), true);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.millrace.hosted.store;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.kstream.internals.TimeWindow;
@@ -66,17 +65,20 @@ class HeapWindowStore extends SegmentedHeapStore implements WindowStore<Bytes, b
 
     @Override
     public WindowStoreIterator<byte[]> fetch(Bytes key, long from, long to) {
-        return new SnapshotIterator.ByTime(segments.fetch(key, from, to));
+        return new SnapshotIterator.ByTime(this, () -> segments.fetch(key, from, to), false);
     }
 
     @Override
     public WindowStoreIterator<byte[]> backwardFetch(Bytes key, long from, long to) {
-        return new SnapshotIterator.ByTime(segments.fetch(key, from, to).reversed());
+        return new SnapshotIterator.ByTime(this, () -> segments.fetch(key, from, to), true);
     }
 
-    private KeyValueIterator<Windowed<Bytes>, byte[]> windows(List<TimedEntry> entries) {
-        return SnapshotIterator.windows(
-                entries,
+    private KeyValueIterator<Windowed<Bytes>, byte[]> windows(
+            Bytes keyFrom, Bytes keyTo, long from, long to, boolean backward) {
+        return new SnapshotIterator<>(
+                this,
+                () -> entriesBetween(keyFrom, keyTo, from, to),
+                backward,
                 entry -> new Windowed<>(
                         entry.key,
                         new TimeWindow(
@@ -85,12 +87,12 @@ class HeapWindowStore extends SegmentedHeapStore implements WindowStore<Bytes, b
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> fetch(Bytes keyFrom, Bytes keyTo, long from, long to) {
-        return windows(segments.fetch(keyFrom, keyTo, from, to));
+        return windows(keyFrom, keyTo, from, to, false);
     }
 
     @Override
     public KeyValueIterator<Windowed<Bytes>, byte[]> backwardFetch(Bytes keyFrom, Bytes keyTo, long from, long to) {
-        return windows(segments.fetch(keyFrom, keyTo, from, to).reversed());
+        return windows(keyFrom, keyTo, from, to, true);
     }
 
     @Override

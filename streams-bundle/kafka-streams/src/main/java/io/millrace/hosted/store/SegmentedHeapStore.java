@@ -1,5 +1,6 @@
 package io.millrace.hosted.store;
 
+import java.util.List;
 import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.StateStore;
@@ -19,6 +20,10 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
     private final ChangeBuffer changes;
     private Sensor droppedRecordsSensor;
     private boolean open;
+    /** The time span within which iterators order entries by key. */
+    private long orderInterval = 1;
+
+    private long uncachedUpdates;
 
     SegmentedHeapStore(String name, TimeSegments segments, boolean cached, ChangeBuffer.Format format) {
         this.name = name;
@@ -51,6 +56,9 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
         TimedEntry entry =
                 value == null ? segments.find(key, time, tieBreaker) : segments.getOrCreate(key, time, tieBreaker);
         if (entry != null) {
+            if (!changes.isCaching()) {
+                uncachedUpdates++;
+            }
             segments.updateHeapUsage(entry, value);
             changes.put(
                     entry.change == null ? serializeKey(entry) : entry.change.key,
@@ -63,6 +71,41 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
     final byte[] get(Bytes key, long time, long tieBreaker) {
         TimedEntry entry = segments.find(key, time, tieBreaker);
         return entry == null || entry.value == null ? null : entry.value.clone();
+    }
+
+    /** Orders entries like a RocksDB store with this segment interval, instead of by time like an in-memory store. */
+    final void orderByKeyWithin(long segmentInterval) {
+        orderInterval = segmentInterval;
+    }
+
+    /** Defines the forward order of iterators. */
+    final int compare(TimedEntry left, TimedEntry right) {
+        int order = Long.compare(left.time / orderInterval, right.time / orderInterval);
+        if (order != 0) {
+            return order;
+        }
+        // RocksDB compares key and time together, which matters if one key is a prefix of the other.
+        if (orderInterval > 1 && left.key.get().length != right.key.get().length) {
+            return serializeKey(left).compareTo(serializeKey(right));
+        }
+        order = left.key.compareTo(right.key);
+        order = order != 0 ? order : Long.compare(left.time, right.time);
+        return order != 0 ? order : Long.compare(left.tieBreaker, right.tieBreaker);
+    }
+
+    /** Returns the entries in a key range and time range, in forward order. A null key leaves that end unbounded. */
+    final List<TimedEntry> entriesBetween(Bytes keyFrom, Bytes keyTo, long from, long to) {
+        if (KeyRange.warnIfReversed(name, keyFrom, keyTo)) {
+            return List.of();
+        }
+        List<TimedEntry> entries = segments.fetch(keyFrom, keyTo, from, to);
+        entries.sort(this::compare);
+        return entries;
+    }
+
+    /** Counts the updates that bypass the cache. Only these are visible to an iterator that is already open. */
+    final long uncachedUpdates() {
+        return uncachedUpdates;
     }
 
     @Override
@@ -128,7 +171,7 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
 
     @Override
     public final Position getPosition() {
-        return Position.emptyPosition();
+        return changes.position();
     }
 
     @Override

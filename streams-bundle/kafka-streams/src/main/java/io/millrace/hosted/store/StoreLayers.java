@@ -113,6 +113,9 @@ public final class StoreLayers {
         if (!layers.logged) {
             replacement.ifPresent(layer -> layer.bytes().disableLogging());
         }
+        if (layers.isRocksDb() && replacement.map(HeapLayer::bytes).orElse(null) instanceof SegmentedHeapStore heap) {
+            heap.orderByKeyWithin(layers.segmentInterval());
+        }
         return replacement;
     }
 
@@ -201,6 +204,10 @@ public final class StoreLayers {
 
     private long retention() {
         return (Long) fields.get("retentionPeriod");
+    }
+
+    private long segmentInterval() {
+        return (Long) Fields.get(fields.get("segments"), "segmentInterval").orElseThrow();
     }
 
     private long windowSize() {
