@@ -2,6 +2,7 @@ package io.millrace.hosted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.hosted.task.PatternSources;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -19,9 +24,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.StreamsConfig.InternalConfig;
 import org.apache.kafka.streams.TestInputTopic;
 import org.apache.kafka.streams.TopologyTestDriver;
+import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
+import org.apache.kafka.streams.processor.internals.StreamTaskDriver;
 import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +41,7 @@ class KafkaStreamsOracleTest {
 
     private static final int SEEDS = Seed.count(12);
     private static final long FIRST = Seed.get();
+    private static final Map<String, Integer> TOPICS = Map.of("a", 1, "a2", 1, "b", 1, "t", 1, "u", 1);
 
     /** Makes outer joins and closed windows emit their results immediately, independent of the wall clock. */
     private static final Map<String, String> CONFIG = Map.of(
@@ -150,27 +159,81 @@ class KafkaStreamsOracleTest {
         }
     }
 
+    /** Also covers several partitions, and the operators whose results depend on when they restart. */
+    @Test
+    void resultsAreTheSameWhenBothEnginesRestart(@TempDir Path directory) throws Exception {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 2; seed++) {
+            checkWithRestartsOfBoth(seed, directory);
+        }
+    }
+
+    private static void checkWithRestartsOfBoth(long seed, Path directory) throws Exception {
+        RandomProgram program = new RandomProgram(seed, false);
+        Map<String, Integer> topics = Stream.concat(TOPICS.keySet().stream(), program.outputs().stream())
+                .collect(Collectors.toMap(topic -> topic, _ -> StreamTaskDriver.PARTITIONS));
+        Properties properties = settings(directory.resolve("theirs-" + seed)).properties();
+        properties.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.AT_LEAST_ONCE);
+        properties.put(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG, "-1");
+        StreamsConfig config = new StreamsConfig(properties);
+        try (StreamTaskDriver theirs = new StreamTaskDriver(() -> builder(program, config), config);
+                FlowDriver ours =
+                        new FlowDriver(program, settings(directory.resolve("ours-" + seed)), topics, Long.MAX_VALUE)) {
+            int count = 0;
+            for (Input input : inputs(seed, program.hasPattern())) {
+                theirs.feed(input.topic(), input.key(), input.value(), input.timestamp(), input.header());
+                ours.feed(input.topic(), input.key(), input.value(), input.timestamp(), input.header());
+                if (++count % 25 == 0) {
+                    theirs.restart();
+                    ours.process();
+                    ours.crash();
+                }
+                theirs.drain();
+                ours.drain();
+            }
+            for (String topic : program.outputs()) {
+                for (int partition = 0; partition < StreamTaskDriver.PARTITIONS; partition++) {
+                    assertThat(ours.read(topic, partition))
+                            .as("%s, partition %s-%d", program, topic, partition)
+                            .extracting(KafkaStreamsOracleTest::describe)
+                            .containsExactlyElementsOf(theirs.read(topic, partition).stream()
+                                    .map(record -> describe(new SimpleRecord(
+                                            record.timestamp(),
+                                            record.key(),
+                                            record.value(),
+                                            record.headers().toArray())))
+                                    .toList());
+                }
+            }
+        }
+    }
+
+    private static InternalTopologyBuilder builder(RandomProgram program, StreamsConfig config) {
+        try {
+            return PatternSources.match(
+                    Shape.builder(program.get()).rewriteTopology(config),
+                    program.hasPattern() ? Set.of("a", "a2") : Set.of());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** @param heap the heap budget in bytes; larger state moves to disk */
     static void check(long seed, Path directory, boolean crashes, long heap) throws Exception {
-        RandomProgram program = new RandomProgram(seed);
-        List<Input> inputs = inputs(seed, program.hasPattern());
-        Map<String, List<String>> expected = expected(program, inputs, directory.resolve("theirs-" + seed));
+        RandomProgram program = new RandomProgram(seed, true);
         if (crashes && program.losesStreamTime()) {
             return;
         }
+        List<Input> inputs = inputs(seed, program.hasPattern());
+        Map<String, List<String>> expected = expected(program, inputs, directory.resolve("theirs-" + seed));
         Random random = new Random(seed);
-        try (FlowDriver driver = new FlowDriver(
-                program,
-                settings(directory.resolve("ours-" + seed)),
-                Map.of("a", 1, "a2", 1, "b", 1, "t", 1, "u", 1),
-                heap)) {
+        try (FlowDriver driver = new FlowDriver(program, settings(directory.resolve("ours-" + seed)), TOPICS, heap)) {
             for (Input input : inputs) {
                 driver.feed(input.topic(), input.key(), input.value(), input.timestamp(), input.header());
-                driver.drain();
                 if (crashes && random.nextInt(10) == 0) {
                     driver.process();
                     driver.crash();
                 }
+                driver.drain();
             }
             for (String topic : program.outputs()) {
                 assertThat(driver.read(topic))

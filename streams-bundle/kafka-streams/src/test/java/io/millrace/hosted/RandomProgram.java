@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
@@ -49,6 +51,7 @@ final class RandomProgram implements Supplier<Topology> {
     private static final String PLANNED_FAILURE = "planned failure";
 
     private final long seed;
+    private final boolean cachesWindows;
     private final StringBuilder description = new StringBuilder();
     private int outputs;
     private boolean losesStreamTime;
@@ -57,8 +60,15 @@ final class RandomProgram implements Supplier<Topology> {
     private List<KStream<String, String>> streams;
     private List<KTable<String, String>> tables;
 
-    RandomProgram(long seed) {
+    /**
+     * @param cachesWindows whether window and session stores may have a cache. After a restart, Kafka's cache emits late
+     * records for expired windows, whereas Millrace's engine drops them as it would have without the restart.
+     */
+    RandomProgram(long seed, boolean cachesWindows) {
         this.seed = seed;
+        this.cachesWindows = cachesWindows;
+        // Determines the outputs and the other properties.
+        get();
     }
 
     @Override
@@ -82,7 +92,9 @@ final class RandomProgram implements Supplier<Topology> {
         }
         outputs = 0;
         streams.subList(2, streams.size())
-                .forEach(stream -> stream.to("out-" + outputs++, Produced.with(STRING, STRING)));
+                .forEach(stream -> stream.to(
+                        "out-" + outputs++,
+                        Produced.with(STRING, STRING, outputs % 3 == 0 ? RandomProgram::partitionByValue : null)));
         tables.subList(2, tables.size())
                 .forEach(table -> table.toStream().to("out-" + outputs++, Produced.with(STRING, STRING)));
         return builder.build();
@@ -109,6 +121,11 @@ final class RandomProgram implements Supplier<Topology> {
     private <S extends StateStore> Materialized<String, String, S> materialized() {
         Materialized<String, String, S> with = Materialized.with(STRING, STRING);
         return random.nextBoolean() ? with.withCachingDisabled() : with;
+    }
+
+    private <S extends StateStore> Materialized<String, String, S> windowStore() {
+        Materialized<String, String, S> store = materialized();
+        return cachesWindows ? store : store.withCachingDisabled();
     }
 
     private KStream<String, String> stream() {
@@ -152,11 +169,21 @@ final class RandomProgram implements Supplier<Topology> {
             case 14 -> streams.add(stream.process(HeaderAdder::new));
             case 15 -> streams.add(stream.mapValues(RandomProgram::failSometimes));
             case 16 ->
-                streams.add(stream.repartition(Repartitioned.with(STRING, STRING)
-                        .withStreamPartitioner((_, _, value, count) ->
-                                Optional.of(value != null && value.endsWith("3") ? Set.of() : Set.of(count - 1)))));
+                streams.add(stream.repartition(
+                        Repartitioned.with(STRING, STRING).withStreamPartitioner(RandomProgram::partitionByValue)));
             default -> streams.add(stream.process(Queueing.supplier("queue-" + streams.size(), random.nextBoolean())));
         }
+    }
+
+    /** Drops, broadcasts or places a record, or leaves the choice to its key. */
+    private static Optional<Set<Integer>> partitionByValue(String topic, String key, String value, int count) {
+        int hash = Math.floorMod(Objects.hashCode(value), 11);
+        return switch (hash) {
+            case 0 -> Optional.empty();
+            case 1 -> Optional.of(Set.of());
+            case 2 -> Optional.of(IntStream.range(0, count).boxed().collect(Collectors.toSet()));
+            default -> Optional.of(Set.of(hash % count));
+        };
     }
 
     /** The processing exception handler skips the records that fail. */
@@ -180,7 +207,7 @@ final class RandomProgram implements Supplier<Topology> {
     }
 
     private void windows(KGroupedStream<String, String> grouped) {
-        Materialized<String, String, WindowStore<Bytes, byte[]>> store = materialized();
+        Materialized<String, String, WindowStore<Bytes, byte[]>> store = windowStore();
         KTable<Windowed<String>, String> table = switch (choose("windows", 4)) {
             case 0 ->
                 grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(ms(10))).reduce((one, two) -> tail(one + two), store);
@@ -204,7 +231,7 @@ final class RandomProgram implements Supplier<Topology> {
                         () -> "",
                         (_, value, all) -> tail(all + value),
                         (_, one, two) -> tail(one + two),
-                        materialized()));
+                        windowStore()));
     }
 
     private void addWindowedResult(KTable<Windowed<String>, String> table) {
