@@ -53,7 +53,7 @@ record Comparison(String name, Map<String, String> config, Consumer<StreamsBuild
         return Settings.of("job", all, "localhost:1", state);
     }
 
-    private Topology topology(Settings settings) {
+    Topology topology(Settings settings) {
         StreamsBuilder builder = new StreamsBuilder();
         program.accept(builder);
         return builder.build(settings.properties());
@@ -88,9 +88,7 @@ record Comparison(String name, Map<String, String> config, Consumer<StreamsBuild
      */
     Map<String, List<String>> assertSameResults(Path directory, List<Input> inputs, int restartInterval)
             throws Exception {
-        Set<String> sources = sources(directory);
-        List<Input> read =
-                inputs.stream().filter(input -> sources.contains(input.topic())).toList();
+        List<Input> read = read(directory, inputs);
         Map<String, List<String>> expected = expected(directory.resolve("kafka-streams"), read);
         assertThat(expected).as("the output of Kafka Streams").isNotEmpty();
         try (FlowDriver driver = onMillrace(directory.resolve("millrace"), TOPICS)) {
@@ -115,6 +113,12 @@ record Comparison(String name, Map<String, String> config, Consumer<StreamsBuild
                     .containsExactlyElementsOf(records));
         }
         return expected;
+    }
+
+    /** Returns the inputs for the topics that the program reads. */
+    List<Input> read(Path state, List<Input> inputs) throws Exception {
+        Set<String> sources = sources(state);
+        return inputs.stream().filter(input -> sources.contains(input.topic())).toList();
     }
 
     private Set<String> sources(Path state) throws Exception {
@@ -157,7 +161,7 @@ record Comparison(String name, Map<String, String> config, Consumer<StreamsBuild
         return results;
     }
 
-    private static String describe(byte[] key, byte[] value, long timestamp, Header[] headers) {
+    static String describe(byte[] key, byte[] value, long timestamp, Header[] headers) {
         return text(key) + "=" + text(value) + "@" + timestamp
                 + Arrays.stream(headers).map(header -> " " + header.key()).collect(Collectors.joining());
     }

@@ -12,6 +12,7 @@ import io.millrace.streams.flow.Layout;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,6 +63,7 @@ final class FlowDriver implements AutoCloseable {
             return Math.max(1, count(topic));
         }
     };
+    private final DriverCheckpoints checkpoints = new DriverCheckpoints();
     private Tasks attempt;
 
     private record Sent(TopicPartition to, SimpleRecord record) {}
@@ -153,13 +155,13 @@ final class FlowDriver implements AutoCloseable {
         for (int part = 0; part < layout.tasks().size(); part++) {
             for (int partition = 0; partition < layout.tasks().get(part); partition++) {
                 Task task = attempt.make(part, partition, this::readOrInternalCount, output);
-                task.prepare();
+                checkpoints.prepare(task);
                 for (String changelog : task.changelogs()) {
                     TopicPartition from = new TopicPartition(changelog, partition);
                     long limit = flow.parts().get(part).sources().contains(changelog)
                             ? positions.getOrDefault(from, 0L)
                             : Long.MAX_VALUE;
-                    for (Record record : records(from, 0)) {
+                    for (Record record : records(from, checkpoints.replayFrom(task, from))) {
                         if (record.offset() < limit) {
                             task.restore(changelog, record);
                         }
@@ -279,6 +281,22 @@ final class FlowDriver implements AutoCloseable {
             }
             task.committed();
         }
+    }
+
+    /** Commits, and writes a checkpoint of each store below the directory. Later restarts load them. */
+    void checkpoint(Path directory) {
+        commit();
+        for (Task task : tasks) {
+            checkpoints.save(
+                    task,
+                    directory,
+                    changelog -> positions.getOrDefault(
+                            changelog, (long) log(changelog).size()));
+        }
+    }
+
+    DriverCheckpoints checkpoints() {
+        return checkpoints;
     }
 
     /** Advances the wall clock to the given time in epoch milliseconds. */

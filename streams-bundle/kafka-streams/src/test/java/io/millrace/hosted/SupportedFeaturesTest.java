@@ -34,7 +34,7 @@ class SupportedFeaturesTest {
      * The records are in timestamp order, because Kafka's processors forget their stream time in a restart and then
      * accept late records. {@link KafkaStreamsOracleTest} covers out-of-order input.
      */
-    private static List<Input> inputs() {
+    static List<Input> inputs() {
         List<Input> inputs = new ArrayList<>();
         long time = 1_000;
         for (int i = 0; i < 60; i++) {

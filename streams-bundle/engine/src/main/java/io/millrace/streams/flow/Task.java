@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -21,6 +22,21 @@ public interface Task extends AutoCloseable {
 
     /** Creates the task's stores. Called before they are restored. */
     default void prepare() {}
+
+    /**
+     * As {@link #prepare()}, but loads stores from their local checkpoints where possible.
+     *
+     * @param checkpoints returns the checkpoint for a changelog topic; call it once for each store that supports them
+     * @throws UnusableCheckpointException if a store fails to load its checkpoint
+     */
+    default void prepare(Function<String, Optional<StoreCheckpoint>> checkpoints) {
+        prepare();
+    }
+
+    /** Returns the prepared stores that support local checkpoints, by changelog topic. */
+    default Map<String, CheckpointedStore> checkpointedStores() {
+        return Map.of();
+    }
 
     /**
      * Returns the changelog topics. A source topic may serve as a changelog; it is then restored up to the committed

@@ -10,6 +10,7 @@ import io.millrace.api.job.ProgramHost;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginHost;
+import io.millrace.streams.local.LocalCheckpoints;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +28,7 @@ public final class Activator implements BundleActivator {
     private static final Logger LOG = LoggerFactory.getLogger(Activator.class);
 
     private Jobs jobs;
+    private Thread checkpointCleanup;
     private ServiceTracker<Broker, ClusterWatcher> brokers;
 
     @Override
@@ -39,6 +41,8 @@ public final class Activator implements BundleActivator {
         JobFiles.read(files.given(), complaints::add).forEach(spec -> add(spec, true, complaints));
         JobFiles.read(files.made(), complaints::add).forEach(spec -> add(spec, false, complaints));
         complaints.forEach(complaint -> LOG.error("ignoring an invalid job file: {}", complaint));
+        LocalCheckpoints checkpoints = new LocalCheckpoints(config.data().resolve("streams/checkpoints"));
+        checkpointCleanup = checkpoints.startCleanup();
         RestJobRegistry made = new RestJobRegistry(jobs, files);
 
         // The broker offers its logs and the cluster before it offers itself, which says "accepts connections".
@@ -54,7 +58,7 @@ public final class Activator implements BundleActivator {
                 Cluster cluster = context.getService(nodes);
                 Broker broker = context.getService(reference);
                 ShardPlacement placement = new ShardPlacement(cluster, broker::nodeId);
-                jobs.brokerArrived(broker, context.getService(logs), placement);
+                jobs.brokerArrived(broker, context.getService(logs), placement, checkpoints);
                 made.setCluster(cluster);
                 return ClusterWatcher.start(cluster, jobs, made, placement);
             }
@@ -87,5 +91,6 @@ public final class Activator implements BundleActivator {
     @Override
     public void stop(BundleContext context) {
         brokers.close();
+        checkpointCleanup.interrupt();
     }
 }

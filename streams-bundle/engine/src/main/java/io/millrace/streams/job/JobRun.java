@@ -6,6 +6,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Flow;
+import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.shard.Shard;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class JobRun extends Run {
     private final ClassLoader loader;
     private final Broker broker;
     private final LocalLogs logs;
+    private final LocalCheckpoints checkpoints;
     private final Shard share;
     private final boolean hasRivals;
     private final int threads;
@@ -46,8 +48,9 @@ final class JobRun extends Run {
      * @throws IllegalArgumentException if a configuration value of the engine's own is wrong
      */
     JobRun(JobSpec spec, Definition definition, Flow flow, ClassLoader loader, Broker broker, LocalLogs logs, JobCounters counters, Shard share,
-            boolean hasRivals) {
+            boolean hasRivals, LocalCheckpoints checkpoints) {
         super(spec, counters);
+        this.checkpoints = checkpoints;
         this.definition = definition;
         this.flow = flow;
         this.loader = loader;
@@ -116,7 +119,8 @@ final class JobRun extends Run {
             status = new Status(JobState.STARTING, status.detail());
             long longest = admin.longestTransaction(broker.isForeign() ? OptionalInt.empty() : OptionalInt.of(broker.nodeId()));
             Workers.Pace pace = new Workers.Pace(threads, commitMillis, CommitPace.transactionMillis(commitMillis, longest));
-            made = Workers.share(new JobStart(spec.name(), topics.flow(), share, hasRivals, topics, logs, this::isStopping), client, admin, pace, counters);
+            made = Workers.share(new JobStart(spec.name(), topics.flow(), share, hasRivals, topics, logs, this::isStopping), client, admin, pace, counters,
+                    checkpoints);
             tasks = made.tasks();
             workers = made;
             Optional<Throwable> failure;
@@ -173,6 +177,9 @@ final class JobRun extends Run {
             String notes = String.join("; ", made.ready().beginning().notes());
             if (!notes.isEmpty()) {
                 LOG.warn("job {}: {}", spec.name(), notes);
+            }
+            if (made.foundDamagedCheckpoint()) {
+                notes += (notes.isEmpty() ? "" : "; ") + "a local checkpoint was damaged, so its state was restored from the changelog; see the log";
             }
             runningSince = System.nanoTime();
             status = new Status(JobState.RUNNING, notes);

@@ -10,6 +10,7 @@ import io.millrace.api.plugin.PluginHost;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
 import io.millrace.streams.job.ShardPlacement.Mode;
+import io.millrace.streams.local.LocalCheckpoints;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,9 +49,9 @@ final class Jobs implements PluginHost, HealthCheck {
         this.hosts = hosts;
     }
 
-    synchronized void brokerArrived(Broker arrived, LocalLogs local, ShardPlacement places) {
+    synchronized void brokerArrived(Broker arrived, LocalLogs local, ShardPlacement places, LocalCheckpoints checkpoints) {
         placement = places;
-        maker = new RunFactory(hosts, arrived, local, places);
+        maker = new RunFactory(hosts, arrived, local, places, checkpoints);
         part = places.mode(Mode.NONE);
         jobs.values().forEach(this::startIfPossible);
     }

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -22,8 +23,11 @@ record Positions(String checkpoint, Topics topics, LocalLogs logs) {
     static Checkpoint read(LocalLogs logs, String checkpoint, BooleanSupplier stopping) throws InterruptedException {
         CheckpointRecords records = new CheckpointRecords();
         if (logs.partitions(checkpoint).isPresent()) {
+            // Every commit adds records, so only the last value of each key is parsed.
+            Map<Bytes, byte[]> latest = new HashMap<>();
             Replay.of(logs.reader(checkpoint, 0).orElseThrow(), Long.MAX_VALUE, stopping, record ->
-                    records.add(Utils.toArray(record.key()), record.hasValue() ? Utils.toArray(record.value()) : null));
+                    latest.put(Bytes.wrap(Utils.toArray(record.key())), Utils.toNullableArray(record.value())));
+            latest.forEach((key, value) -> records.add(key.get(), value));
         }
         return records.checkpoint();
     }

@@ -24,12 +24,19 @@ final class Replay {
      */
     static void of(LogReader reader, long limit, BooleanSupplier stopping, Consumer<Record> each) throws InterruptedException {
         long end = Math.min(limit, reader.endOffset(Isolation.READ_UNCOMMITTED));
-        long offset = reader.startOffset();
+        between(reader, reader.startOffset(), end, stopping, _ -> {}, each);
+    }
+
+    /** As {@link #of}, for a range of offsets. @param check sees each slice before its records are passed on */
+    static void between(LogReader reader, long from, long end, BooleanSupplier stopping, Consumer<LogSlice> check, Consumer<Record> each)
+            throws InterruptedException {
+        long offset = from;
         while (offset < end && !stopping.getAsBoolean()) {
             if (!reader.awaitBeyond(offset, Isolation.READ_COMMITTED, LOOK_UP)) {
                 continue;
             }
             LogSlice slice = reader.read(offset, SLICE_BYTES, Isolation.READ_COMMITTED);
+            check.accept(slice);
             for (CommittedRecords records = CommittedRecords.asSent(slice); records.hasNext();) {
                 Record record = records.next();
                 if (record.offset() >= offset && record.offset() < end) {

@@ -9,6 +9,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.FlowProgram;
+import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.plan.PlanBuilder;
 import io.millrace.streams.shard.Shard;
 import java.lang.reflect.InvocationTargetException;
@@ -25,7 +26,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param hosts the hosts of programs written for other engines, such as Kafka Streams
  */
-record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardPlacement placement) {
+record RunFactory(
+        List<ProgramHost> hosts,
+        Broker broker,
+        LocalLogs logs,
+        ShardPlacement placement,
+        LocalCheckpoints checkpoints) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunFactory.class);
 
@@ -112,7 +118,8 @@ record RunFactory(List<ProgramHost> hosts, Broker broker, LocalLogs logs, ShardP
                 logs,
                 job.counters(),
                 shard,
-                distributed || broker.isForeign());
+                distributed || broker.isForeign(),
+                checkpoints);
         // Always created, because the constructor validates the configuration.
         JobRun unsharded = shardFactory.apply(Shard.ALL);
         boolean sharded = definition instanceof Definition.Hosted;

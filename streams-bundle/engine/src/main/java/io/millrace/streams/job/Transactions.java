@@ -7,12 +7,14 @@ import io.millrace.streams.flow.Output;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -25,6 +27,8 @@ final class Transactions implements Output, AutoCloseable {
 
     private final Producer<byte[], byte[]> producer;
     private final ConsumerGroupMetadata group;
+    /** By topic and partition. */
+    private final Map<String, Map<Integer, WrittenRecords>> changelogs = new HashMap<>();
     private boolean open;
     private long sent;
 
@@ -60,7 +64,19 @@ final class Transactions implements Output, AutoCloseable {
     @Override
     public void send(String topic, int partition, byte[] key, byte[] value, long timestamp, Iterable<Header> headers) {
         sent++;
-        append(new ProducerRecord<>(topic, partition == BY_KEY ? null : partition, timestamp, key, value, headers));
+        begin();
+        Future<RecordMetadata> result = producer.send(new ProducerRecord<>(topic, partition == BY_KEY ? null : partition, timestamp, key, value, headers));
+        WrittenRecords changelog = partition == BY_KEY ? null : changelogs.getOrDefault(topic, Map.of()).get(partition);
+        if (changelog != null) {
+            changelog.add(result, key, value);
+        }
+    }
+
+    /** Tracks the records that are sent to a changelog partition from now on. @param offset the partition's current end */
+    WrittenRecords track(TopicPartition changelog, long offset) {
+        WrittenRecords written = new WrittenRecords(offset);
+        changelogs.computeIfAbsent(changelog.topic(), _ -> new HashMap<>()).put(changelog.partition(), written);
+        return written;
     }
 
     /** As {@link #send}, for what belongs to the transaction and is no result. */

@@ -5,6 +5,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.Task;
+import io.millrace.streams.local.LocalCheckpoints;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ final class Worker {
     private static final int TURN = 1_000;
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CHECKPOINT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int ANSWER_SECONDS = 10;
     /** Without a commit for days, the broker forgets the group's offsets and the transactional id. */
     private static final long REFRESH_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -50,10 +52,12 @@ final class Worker {
     private final Predicate<String> settled;
     private final CommitPace pace;
     private final JobCounters counters;
+    private final LocalState state;
     private final List<Feeder> feeders = new ArrayList<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private final Queue<FutureTask<Optional<String>>> questions = new ConcurrentLinkedQueue<>();
     private final Semaphore signals = new Semaphore(0);
+    private long checkpointCheckedAt = System.nanoTime();
     private volatile boolean stopping;
     private volatile boolean leaving;
     private volatile Progress progress = Progress.NONE;
@@ -63,8 +67,9 @@ final class Worker {
      * @param settled of an input topic, see {@link InputPartition#start}
      */
     Worker(String job, Transactions transactions, List<Task> tasks, LocalLogs logs, JobStart.Ready ready, Predicate<String> settled, long commitMillis,
-            JobCounters counters) {
+            JobCounters counters, LocalCheckpoints checkpoints) {
         this.job = job;
+        this.state = new LocalState(job, logs, checkpoints, new ActiveChangelogs(ready.beginning().positions(), transactions), () -> stopping);
         this.transactions = transactions;
         this.tasks = tasks;
         this.logs = logs;
@@ -77,11 +82,7 @@ final class Worker {
     /** Reads the changelogs to their end. */
     void restore() throws InterruptedException {
         for (Task task : tasks) {
-            task.prepare();
-            for (String changelog : task.changelogs()) {
-                long limit = ready.beginning().positions().getOrDefault(new TopicPartition(changelog, task.partition()), Long.MAX_VALUE);
-                Replay.of(reader(changelog, task.partition()), limit, () -> stopping, record -> task.restore(changelog, record));
-            }
+            state.restore(task);
             task.begin(ready.metadata());
         }
     }
@@ -118,6 +119,7 @@ final class Worker {
             int done = 0;
             deliver();
             answer();
+            checkpointIfDue();
             for (Task task : tasks) {
                 done += turn(task);
             }
@@ -143,9 +145,30 @@ final class Worker {
             signals.tryAcquire(Math.min(pace.isPending() ? pace.untilDue(now) : idle, untilTick()), TimeUnit.NANOSECONDS);
             signals.drainPermits();
         }
-        if (pace.isPending()) {
+        if (pace.isPending() || !state.dueAtStop().isEmpty()) {
             commit();
         }
+        for (StoreCheckpointer store : state.dueAtStop()) {
+            store.save();
+        }
+    }
+
+    private void checkpointIfDue() throws InterruptedException {
+        long now = System.nanoTime();
+        if (now - checkpointCheckedAt < CHECKPOINT_CHECK_NANOS) {
+            return;
+        }
+        checkpointCheckedAt = now;
+        Optional<StoreCheckpointer> due = state.due(now);
+        if (due.isPresent()) {
+            commit();
+            due.get().save();
+        }
+    }
+
+    /** Whether a damaged local checkpoint was found during restoration. Thread-safe. */
+    boolean foundDamagedCheckpoint() {
+        return state.foundDamage();
     }
 
     /** Skipped records, their dead letters and the output of a processor's {@code init} need a commit even if no record follows. */
@@ -288,6 +311,7 @@ final class Worker {
     /** Lets go of what the tasks hold. On the worker's thread, as its last act. */
     void end() {
         stopping = true;
+        state.close();
         for (Task task : tasks) {
             try {
                 task.close();

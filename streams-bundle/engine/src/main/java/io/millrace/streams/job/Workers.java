@@ -4,6 +4,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.flow.Part;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
+import io.millrace.streams.local.LocalCheckpoints;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,8 @@ final class Workers implements AutoCloseable {
     }
 
     /** Blocks until what an earlier instance of the job still committed is settled. */
-    static Workers share(JobStart start, Map<String, String> client, InternalTopics topics, Pace pace, JobCounters counters) throws InterruptedException {
+    static Workers share(JobStart start, Map<String, String> client, InternalTopics topics, Pace pace, JobCounters counters, LocalCheckpoints checkpoints)
+            throws InterruptedException {
         List<Transactions> transactions = new ArrayList<>();
         Tasks shared = NOTHING;
         try {
@@ -81,7 +83,7 @@ final class Workers implements AutoCloseable {
             List<Worker> made = new ArrayList<>();
             for (int i = 0; i < pace.threads(); i++) {
                 made.add(new Worker(start.job(), transactions.get(i), shares.get(i), start.logs(), ready,
-                        topic -> settled(topic, writers), pace.commitMillis(), counters));
+                        topic -> settled(topic, writers), pace.commitMillis(), counters, checkpoints));
             }
             return new Workers(made, count, ready, shared);
         } catch (RuntimeException | InterruptedException e) {
@@ -168,6 +170,10 @@ final class Workers implements AutoCloseable {
     /** Whether each of them has committed, or had nothing to. */
     boolean haveAllReported() {
         return workers.stream().allMatch(worker -> worker.progress() != Worker.Progress.NONE);
+    }
+
+    boolean foundDamagedCheckpoint() {
+        return workers.stream().anyMatch(Worker::foundDamagedCheckpoint);
     }
 
     /** Of all together. */

@@ -10,6 +10,7 @@ import io.millrace.streams.Materialized;
 import io.millrace.streams.StreamsBuilder;
 import io.millrace.streams.append.RunningBroker;
 import io.millrace.streams.checkpoint.UnfitStateException;
+import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.plan.PlanBuilder;
 import io.millrace.streams.shard.Shard;
 import java.nio.file.Path;
@@ -81,7 +82,8 @@ class JobOffsetsTest {
                 broker.logs(),
                 new JobCounters(),
                 Shard.ALL,
-                false);
+                false,
+                new LocalCheckpoints(Path.of("unused")));
         run.start();
         try {
             while (run.progress().committed().getOrDefault(new TopicPartition(job, 0), 0L) < values.length

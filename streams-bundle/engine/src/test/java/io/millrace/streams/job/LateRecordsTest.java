@@ -14,6 +14,7 @@ import io.millrace.streams.Produced;
 import io.millrace.streams.StreamsBuilder;
 import io.millrace.streams.TimeWindows;
 import io.millrace.streams.append.RunningBroker;
+import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.plan.PlanBuilder;
 import io.millrace.streams.shard.Shard;
 import java.nio.file.Path;
@@ -92,7 +93,8 @@ class LateRecordsTest {
                             broker.logs(),
                             counters,
                             shard,
-                            true));
+                            true,
+                            new LocalCheckpoints(Path.of("unused"))));
             run.start();
             try {
                 assertThat(warnings.take()).startsWith("WARN job counting has dropped 1 late records");

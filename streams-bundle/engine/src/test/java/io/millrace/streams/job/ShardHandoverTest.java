@@ -9,6 +9,7 @@ import io.millrace.streams.LambdaJob;
 import io.millrace.streams.Materialized;
 import io.millrace.streams.Produced;
 import io.millrace.streams.append.RunningBroker;
+import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.plan.PlanBuilder;
 import io.millrace.streams.shard.Shard;
 import java.nio.file.Path;
@@ -76,7 +77,8 @@ class ShardHandoverTest {
                             broker.logs(),
                             counters,
                             shard,
-                            true));
+                            true,
+                            new LocalCheckpoints(Path.of("unused"))));
             run.start();
         }
 

@@ -132,13 +132,18 @@ final class ChangeBuffer {
             tail = change;
         }
         entry.value = value;
-        unreportedBytes += StoreEntry.heapBytes(key.get().length, value);
+        reportGrowth(key.get(), value);
+        if (forwardImmediately) {
+            forward();
+        }
+    }
+
+    /** Counts a stored entry, and calls the growth listener if it is time. */
+    void reportGrowth(byte[] key, byte[] value) {
+        unreportedBytes += StoreEntry.heapBytes(key.length, value);
         if (unreportedBytes >= REPORT_BYTES) {
             unreportedBytes = 0;
             growthListener.run();
-        }
-        if (forwardImmediately) {
-            forward();
         }
     }
 

@@ -43,7 +43,7 @@ public final class Fields {
         return Optional.empty();
     }
 
-    private static Object read(Field field, Object owner) {
+    static Object read(Field field, Object owner) {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {

@@ -1,5 +1,6 @@
 package io.millrace.hosted.store;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -92,6 +93,19 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
             created.value = value;
             entriesByKey.put(key, created);
         }
+    }
+
+    @Override
+    public void save(EntryFile file) throws IOException {
+        for (Map.Entry<Bytes, StoreEntry> entry : entriesByKey.entrySet()) {
+            file.write(entry.getKey().get(), entry.getValue().value);
+        }
+    }
+
+    @Override
+    public void load(byte[] key, byte[] value) {
+        restore(Bytes.wrap(key), value);
+        changes.reportGrowth(key, value);
     }
 
     private void updateHeapUsage(Bytes key, byte[] oldValue, byte[] value) {

@@ -1,5 +1,6 @@
 package io.millrace.hosted.store;
 
+import java.io.IOException;
 import org.apache.kafka.streams.processor.StateStore;
 
 /** A state store on the heap that writes its changelog at commit time. */
@@ -16,6 +17,12 @@ public interface HeapStore extends StateStore {
 
     /** Sets the listener that is called after every {@value ChangeBuffer#REPORT_BYTES} bytes of updates. It may throw. */
     void onGrowth(Runnable listener);
+
+    /** Writes all entries. Call it only while no change is uncommitted. */
+    void save(EntryFile file) throws IOException;
+
+    /** Restores an entry that {@link #save} wrote, and calls the growth listener like an update. */
+    void load(byte[] key, byte[] value);
 
     long entries();
 

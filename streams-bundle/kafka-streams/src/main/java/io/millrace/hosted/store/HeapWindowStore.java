@@ -49,6 +49,11 @@ class HeapWindowStore extends SegmentedHeapStore implements WindowStore<Bytes, b
     }
 
     @Override
+    long sequence() {
+        return sequence;
+    }
+
+    @Override
     public void put(Bytes key, byte[] value, long start) {
         if (!retainDuplicates) {
             put(key, start, 0, value);

@@ -1,5 +1,8 @@
 package io.millrace.hosted.store;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.utils.Bytes;
@@ -46,6 +49,39 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
                 segments.remove(entry);
             }
         }
+    }
+
+    /** Returns the highest sequence number that was used, or 0 if the store has none. */
+    long sequence() {
+        return 0;
+    }
+
+    @Override
+    public final void save(EntryFile file) throws IOException {
+        if (segments.observedStreamTime() >= 0) {
+            // This tombstone restores the stream time and the sequence number, even if their entries were deleted.
+            TimedEntry marker = new TimedEntry(Bytes.wrap(Bytes.EMPTY), segments.observedStreamTime(), sequence());
+            file.write(serializeKey(marker).get(), null);
+        }
+        List<TimedEntry> entries = new ArrayList<>();
+        for (Collection<TimedEntry> segment : segments.newestEntries()) {
+            for (TimedEntry newest : segment) {
+                for (TimedEntry entry = newest; entry != null; entry = entry.older) {
+                    entries.add(entry);
+                }
+                // Oldest first, so that loading inserts each entry at the head of its list.
+                while (!entries.isEmpty()) {
+                    TimedEntry entry = entries.removeLast();
+                    file.write(serializeKey(entry).get(), entry.value);
+                }
+            }
+        }
+    }
+
+    @Override
+    public final void load(byte[] key, byte[] value) {
+        restore(key, value);
+        changes.reportGrowth(key, value);
     }
 
     final void put(Bytes key, long time, long tieBreaker, byte[] value) {

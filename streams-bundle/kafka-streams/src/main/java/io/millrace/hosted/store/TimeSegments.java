@@ -1,6 +1,7 @@
 package io.millrace.hosted.store;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -193,6 +194,16 @@ final class TimeSegments {
     void updateHeapUsage(TimedEntry entry, byte[] value) {
         bytes += StoreEntry.heapBytes(entry.key.get().length, value)
                 - StoreEntry.heapBytes(entry.key.get().length, entry.value);
+    }
+
+    /** Returns, for each segment, the newest entry of each key. */
+    List<Collection<TimedEntry>> newestEntries() {
+        return segments.values().stream().map(Map::values).toList();
+    }
+
+    /** Returns the highest time that was observed, or -1. */
+    long observedStreamTime() {
+        return observedStreamTime;
     }
 
     long bytes() {

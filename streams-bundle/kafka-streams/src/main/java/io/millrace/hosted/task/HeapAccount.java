@@ -10,6 +10,9 @@ import io.millrace.streams.flow.AnotherLifeException;
  */
 final class HeapAccount {
 
+    /** A store below this fraction of the budget returns to the heap, because its changelog replays quickly. */
+    private static final int SMALL_STORE_DIVISOR = 64;
+
     private final HeapBudget budget;
     private volatile boolean full;
 
@@ -28,6 +31,16 @@ final class HeapAccount {
 
     boolean hasRoom() {
         return !full;
+    }
+
+    /** Returns whether a store whose checkpoint is on disk and has this size should stay there. */
+    boolean staysOnDisk(long checkpointBytes) {
+        return checkpointBytes > budget.maxBytes() / SMALL_STORE_DIVISOR;
+    }
+
+    /** Reserves bytes for stores that cannot move to disk, even beyond the budget. */
+    void reserveUnconditionally(long bytes) {
+        budget.reserve(bytes);
     }
 
     /** @throws AnotherLifeException if the budget is exhausted */

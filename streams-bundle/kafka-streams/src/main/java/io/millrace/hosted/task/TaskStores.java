@@ -1,13 +1,17 @@
 package io.millrace.hosted.task;
 
+import io.millrace.hosted.store.CheckpointFormat;
 import io.millrace.hosted.store.HeapStore;
 import io.millrace.hosted.store.JoinBufferRestorer;
 import io.millrace.hosted.store.StoreLayers;
 import io.millrace.hosted.store.StoreLayers.HeapLayer;
 import io.millrace.streams.flow.AnotherLifeException;
+import io.millrace.streams.flow.CheckpointedStore;
 import io.millrace.streams.flow.Output;
+import io.millrace.streams.flow.StoreCheckpoint;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
@@ -26,35 +31,17 @@ import org.apache.kafka.streams.errors.internals.FailedProcessingException;
 import org.apache.kafka.streams.processor.CommitCallback;
 import org.apache.kafka.streams.processor.StateRestoreCallback;
 import org.apache.kafka.streams.processor.StateStore;
-import org.apache.kafka.streams.processor.internals.Nodes;
 import org.apache.kafka.streams.processor.internals.ProcessorTopology;
 import org.apache.kafka.streams.processor.internals.RecordBatchingStateRestoreCallback;
 import org.apache.kafka.streams.processor.internals.StateManager;
 import org.apache.kafka.streams.processor.internals.StateRestoreCallbackAdapter;
 import org.apache.kafka.streams.processor.internals.Task.TaskType;
 import org.apache.kafka.streams.state.internals.CachedStateStore;
-import org.apache.kafka.streams.state.internals.RecordConverter;
 import org.apache.kafka.streams.state.internals.RocksDBTimeOrderedKeyValueBuffer;
 import org.apache.kafka.streams.state.internals.TimeOrderedKeyValueBuffer;
 
 /** The state manager of a task. It opens the task's stores and restores them from their changelogs. */
 final class TaskStores implements StateManager {
-
-    /** The number of changelog records in one restore batch. */
-    private static final int RESTORE_BATCH_SIZE = 1_000;
-
-    private record Restorer(
-            RecordBatchingStateRestoreCallback callback,
-            RecordConverter converter,
-            List<ConsumerRecord<byte[], byte[]>> batch) {
-
-        void flush() {
-            if (!batch.isEmpty()) {
-                callback.restoreBatch(batch);
-                batch.clear();
-            }
-        }
-    }
 
     private final int partition;
     private final File directory;
@@ -64,10 +51,15 @@ final class TaskStores implements StateManager {
     private final Map<String, StateStore> stores = new LinkedHashMap<>();
     private final List<HeapStore> heapStores = new ArrayList<>();
     private long reservedBytes;
+
+    /** Whether a heap store replaces a persistent one. */
+    private boolean canMoveToDisk;
     /** Null until the heap budget interrupts an update. The task must not commit afterwards. */
     private AnotherLifeException overBudget;
     /** By changelog topic. */
-    private final Map<String, Restorer> restorers = new HashMap<>();
+    private final Map<String, StoreRestorer> restorers = new HashMap<>();
+
+    private final Map<String, CheckpointedStore> checkpointedStores = new HashMap<>();
 
     /**
      * @param directory the directory for persistent stores, created on first use
@@ -85,20 +77,53 @@ final class TaskStores implements StateManager {
      * Initializes all stores, on the heap where possible. Each store registers itself.
      *
      * @param cachingEnabled whether the record cache size is above 0
+     * @param checkpoints    returns the local checkpoint for a changelog topic
      */
-    void open(TaskContext context, boolean cachingEnabled) {
+    void open(TaskContext context, boolean cachingEnabled, Function<String, Optional<StoreCheckpoint>> checkpoints) {
         for (StateStore store : topology.stateStores()) {
-            Optional<HeapLayer> onHeap = heap.hasRoom() ? StoreLayers.onHeap(store) : Optional.empty();
-            onHeap.map(HeapLayer::bytes).ifPresent(bytes -> {
-                heapStores.add(bytes);
-                bytes.onGrowth(this::checkGrowth);
-                if (!cachingEnabled) {
-                    bytes.enableImmediateForwarding();
-                }
-            });
+            String changelog = changelogFor(store.name());
+            Optional<StoreCheckpoint> checkpoint = changelog == null ? Optional.empty() : checkpoints.apply(changelog);
+            String type = CheckpointFormat.describe(store);
+            Optional<HeapLayer> onHeap = placeOnHeap(store, checkpoint, cachingEnabled);
             StateStore active = onHeap.map(HeapLayer::typed).orElse(store);
-            active.init(context, active);
+            Optional<CheckpointFormat> format =
+                    CheckpointFormat.of(store, onHeap, () -> baseDir().toPath());
+            if (changelog != null && format.isPresent()) {
+                var checkpointed =
+                        new CheckpointedTaskStore(changelog, type, format.get(), () -> restorers.get(changelog));
+                checkpointed.init(active, context, checkpoint);
+                checkpointedStores.put(changelog, checkpointed);
+            } else {
+                active.init(context, active);
+            }
         }
+    }
+
+    /** Returns the store's replacement on the heap, or empty if it has none or belongs on disk. */
+    private Optional<HeapLayer> placeOnHeap(
+            StateStore store, Optional<StoreCheckpoint> checkpoint, boolean cachingEnabled) {
+        boolean persistent = store.persistent();
+        boolean largeOnDisk = checkpoint
+                .filter(found -> CheckpointedTaskStore.isOnDisk(found) && heap.staysOnDisk(found.bytes()))
+                .isPresent();
+        if (persistent && (largeOnDisk || !heap.hasRoom())) {
+            return Optional.empty();
+        }
+        Optional<HeapLayer> onHeap = StoreLayers.onHeap(store);
+        onHeap.map(HeapLayer::bytes).ifPresent(bytes -> {
+            heapStores.add(bytes);
+            canMoveToDisk |= persistent;
+            bytes.onGrowth(this::checkGrowth);
+            if (!cachingEnabled) {
+                bytes.enableImmediateForwarding();
+            }
+        });
+        return onHeap;
+    }
+
+    /** Returns the stores that support local checkpoints, by changelog topic. */
+    Map<String, CheckpointedStore> checkpointedStores() {
+        return Collections.unmodifiableMap(checkpointedStores);
     }
 
     /** Returns the changelog topics of the stores. */
@@ -111,29 +136,26 @@ final class TaskStores implements StateManager {
             // A table's source topic may serve as its changelog, and the table dropped this record.
             return;
         }
-        Restorer restorer = restorers.get(changelog);
         byte[] key = Utils.toNullableArray(record.key());
         byte[] value = Utils.toNullableArray(record.value());
-        restorer.batch.add(restorer.converter.convert(new ConsumerRecord<>(
-                changelog,
-                partition,
-                record.offset(),
-                record.timestamp(),
-                TimestampType.CREATE_TIME,
-                record.keySize(),
-                record.valueSize(),
-                key,
-                value,
-                new RecordHeaders(record.headers()),
-                Optional.empty())));
-        if (restorer.batch.size() >= RESTORE_BATCH_SIZE) {
-            restorer.flush();
-            updateHeapUsage();
-        }
+        restorers
+                .get(changelog)
+                .restore(new ConsumerRecord<>(
+                        changelog,
+                        partition,
+                        record.offset(),
+                        record.timestamp(),
+                        TimestampType.CREATE_TIME,
+                        record.keySize(),
+                        record.valueSize(),
+                        key,
+                        value,
+                        new RecordHeaders(record.headers()),
+                        Optional.empty()));
     }
 
     void finishRestore() {
-        restorers.values().forEach(Restorer::flush);
+        restorers.values().forEach(StoreRestorer::finish);
     }
 
     void log(String store, byte[] key, byte[] value, long timestamp, Headers headers) {
@@ -161,7 +183,11 @@ final class TaskStores implements StateManager {
         long growth = bytes - reservedBytes;
         // The bytes stay reserved until the task closes, even if they exceed the budget.
         reservedBytes = bytes;
-        heap.reserve(growth);
+        if (canMoveToDisk) {
+            heap.reserve(growth);
+        } else {
+            heap.reserveUnconditionally(growth);
+        }
     }
 
     /** Interrupts the program's code when the state outgrows the budget, because one record may add any amount. */
@@ -209,7 +235,7 @@ final class TaskStores implements StateManager {
             if (store instanceof RocksDBTimeOrderedKeyValueBuffer<?, ?> buffer) {
                 batches = new JoinBufferRestorer(buffer, batches);
             }
-            restorers.put(changelog, new Restorer(batches, Nodes.converter(store), new ArrayList<>()));
+            restorers.put(changelog, new StoreRestorer(store, batches, this::updateHeapUsage));
         }
     }
 
@@ -241,7 +267,7 @@ final class TaskStores implements StateManager {
 
     @Override
     public void updateChangelogOffsets(Map<TopicPartition, Long> writtenOffsets) {
-        // Changelog offsets are not tracked, because stores are always restored from the beginning.
+        // The worker tracks changelog offsets.
     }
 
     @Override

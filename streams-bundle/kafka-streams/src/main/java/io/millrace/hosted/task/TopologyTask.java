@@ -1,15 +1,20 @@
 package io.millrace.hosted.task;
 
+import io.millrace.streams.flow.AnotherLifeException;
+import io.millrace.streams.flow.CheckpointedStore;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.RecordException;
+import io.millrace.streams.flow.StoreCheckpoint;
 import io.millrace.streams.flow.Task;
+import io.millrace.streams.flow.UnusableCheckpointException;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
@@ -120,13 +125,29 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public void prepare() {
-        runWrapped(() -> stores.open(context, cachingEnabled));
+        prepare(_ -> Optional.empty());
+    }
+
+    @Override
+    public void prepare(Function<String, Optional<StoreCheckpoint>> checkpoints) {
+        try {
+            runWrapped(() -> stores.open(context, cachingEnabled, checkpoints));
+        } finally {
+            stores.requireWithinBudget();
+        }
+    }
+
+    @Override
+    public Map<String, CheckpointedStore> checkpointedStores() {
+        return stores.checkpointedStores();
     }
 
     /** Wraps a failure so that its message includes the cause, which is where Kafka's exceptions describe the fix. */
     private static void runWrapped(Runnable action) {
         try {
             action.run();
+        } catch (AnotherLifeException | UnusableCheckpointException e) {
+            throw e;
         } catch (RuntimeException e) {
             throw new Failure(e);
         }
