@@ -3,6 +3,7 @@ package io.millrace.hosted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.hosted.task.PatternSources;
+import io.millrace.streams.flow.RecordException;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
@@ -207,6 +208,16 @@ class KafkaStreamsOracleTest {
         }
     }
 
+    private static void drainAndRestartOnFailure(FlowDriver driver) {
+        try {
+            driver.drain();
+        } catch (RecordException e) {
+            assertThat(e).hasMessageContaining(RandomProgram.TRANSIENT_FAILURE);
+            driver.crash();
+            driver.drain();
+        }
+    }
+
     private static InternalTopologyBuilder builder(RandomProgram program, StreamsConfig config) {
         try {
             return PatternSources.match(
@@ -232,8 +243,10 @@ class KafkaStreamsOracleTest {
                 if (crashes && random.nextInt(10) == 0) {
                     driver.process();
                     driver.crash();
+                } else if (crashes && random.nextInt(20) == 0) {
+                    program.failOnce();
                 }
-                driver.drain();
+                drainAndRestartOnFailure(driver);
             }
             for (String topic : program.outputs()) {
                 assertThat(driver.read(topic))

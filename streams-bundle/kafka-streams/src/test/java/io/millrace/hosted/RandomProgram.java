@@ -37,36 +37,46 @@ import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.kstream.Suppressed.BufferConfig;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.Windowed;
+import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.SessionBytesStoreSupplier;
+import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.state.WindowBytesStoreSupplier;
 import org.apache.kafka.streams.state.WindowStore;
 
 /** A random topology of DSL operators, determined by a seed. It reads the string streams a and b and tables t and u. */
 final class RandomProgram implements Supplier<Topology> {
 
     static final List<String> INPUTS = List.of("a", "b", "t", "u");
+    static final String TRANSIENT_FAILURE = "transient failure";
     private static final Serde<String> STRING = Serdes.String();
 
     private static final String PLANNED_FAILURE = "planned failure";
 
     private final long seed;
-    private final boolean cachesWindows;
+    private final boolean forTestDriver;
     private final StringBuilder description = new StringBuilder();
     private int outputs;
     private boolean losesStreamTime;
 
+    private boolean failsOnce;
+
+    private StreamsBuilder builder;
     private Random random;
     private List<KStream<String, String>> streams;
     private List<KTable<String, String>> tables;
 
     /**
-     * @param cachesWindows whether window and session stores may have a cache. After a restart, Kafka's cache emits late
-     * records for expired windows, whereas Millrace's engine drops them as it would have without the restart.
+     * @param forTestDriver whether the reference is Kafka's test driver. It has one stream time for all sub-topologies,
+     *     so the program gets no punctuators. Otherwise the reference restarts, and windows get no cache: after a restart,
+     *     Kafka's cache emits late records for expired windows, whereas the engine drops them as it would have before.
      */
-    RandomProgram(long seed, boolean cachesWindows) {
+    RandomProgram(long seed, boolean forTestDriver) {
         this.seed = seed;
-        this.cachesWindows = cachesWindows;
+        this.forTestDriver = forTestDriver;
         // Determines the outputs and the other properties.
         get();
     }
@@ -76,7 +86,7 @@ final class RandomProgram implements Supplier<Topology> {
         description.setLength(0);
         losesStreamTime = false;
         random = new Random(seed);
-        StreamsBuilder builder = new StreamsBuilder();
+        builder = new StreamsBuilder();
         Consumed<String, String> strings = Consumed.with(STRING, STRING);
         streams = new ArrayList<>(List.of(
                 hasPattern() ? builder.stream(Pattern.compile("a\\d*"), strings) : builder.stream("a", strings),
@@ -92,11 +102,14 @@ final class RandomProgram implements Supplier<Topology> {
         }
         outputs = 0;
         streams.subList(2, streams.size())
-                .forEach(stream -> stream.to(
-                        "out-" + outputs++,
-                        Produced.with(STRING, STRING, outputs % 3 == 0 ? RandomProgram::partitionByValue : null)));
+                .forEach(stream -> stream.peek(this::failIfAsked)
+                        .to(
+                                "out-" + outputs++,
+                                Produced.with(
+                                        STRING, STRING, outputs % 3 == 0 ? RandomProgram::partitionByValue : null)));
         tables.subList(2, tables.size())
-                .forEach(table -> table.toStream().to("out-" + outputs++, Produced.with(STRING, STRING)));
+                .forEach(table ->
+                        table.toStream().peek(this::failIfAsked).to("out-" + outputs++, Produced.with(STRING, STRING)));
         return builder.build();
     }
 
@@ -125,7 +138,7 @@ final class RandomProgram implements Supplier<Topology> {
 
     private <S extends StateStore> Materialized<String, String, S> windowStore() {
         Materialized<String, String, S> store = materialized();
-        return cachesWindows ? store : store.withCachingDisabled();
+        return forTestDriver ? store : store.withCachingDisabled();
     }
 
     private KStream<String, String> stream() {
@@ -148,7 +161,7 @@ final class RandomProgram implements Supplier<Topology> {
 
     private void streamStep() {
         KStream<String, String> stream = stream();
-        switch (choose("stream", 18)) {
+        switch (choose("stream", 21)) {
             case 0 -> streams.add(stream.filter((_, value) -> value != null && value.length() % 3 != 0));
             case 1 -> streams.add(stream.mapValues(value -> value + "'"));
             case 2 ->
@@ -171,7 +184,50 @@ final class RandomProgram implements Supplier<Topology> {
             case 16 ->
                 streams.add(stream.repartition(
                         Repartitioned.with(STRING, STRING).withStreamPartitioner(RandomProgram::partitionByValue)));
+            case 17 -> streams.add(forTestDriver ? stream : stream.process(Sampler::new));
+            case 18 -> useWindowStore(stream);
+            case 19 -> useSessionStore(stream);
             default -> streams.add(stream.process(Queueing.supplier("queue-" + streams.size(), random.nextBoolean())));
+        }
+    }
+
+    private void useWindowStore(KStream<String, String> stream) {
+        String name = "windows-" + streams.size();
+        boolean duplicates = random.nextBoolean();
+        WindowBytesStoreSupplier store = random.nextBoolean()
+                ? Stores.persistentWindowStore(name, ms(30), ms(10), duplicates)
+                : Stores.inMemoryWindowStore(name, ms(30), ms(10), duplicates);
+        streams.add(StoreComparisons.apply(
+                        stream, builder, Stores.windowStoreBuilder(store, STRING, STRING), StoreComparisons::useWindows)
+                .mapValues(RandomProgram::digest));
+    }
+
+    private void useSessionStore(KStream<String, String> stream) {
+        String name = "sessions-" + streams.size();
+        SessionBytesStoreSupplier store = random.nextBoolean()
+                ? Stores.persistentSessionStore(name, ms(30))
+                : Stores.inMemorySessionStore(name, ms(30));
+        streams.add(StoreComparisons.apply(
+                        stream,
+                        builder,
+                        Stores.sessionStoreBuilder(store, STRING, STRING),
+                        StoreComparisons::useSessions)
+                .mapValues(RandomProgram::digest));
+    }
+
+    private static String digest(String text) {
+        return Integer.toHexString(text.hashCode());
+    }
+
+    /** Makes the next output record throw an exception that the handler does not skip. */
+    void failOnce() {
+        failsOnce = true;
+    }
+
+    private void failIfAsked(String key, String value) {
+        if (failsOnce) {
+            failsOnce = false;
+            throw new IllegalStateException(TRANSIENT_FAILURE);
         }
     }
 
@@ -304,6 +360,24 @@ final class RandomProgram implements Supplier<Topology> {
         @Override
         public Response handleError(ErrorHandlerContext context, Record<?, ?> record, Exception e) {
             return PLANNED_FAILURE.equals(e.getMessage()) ? Response.resume() : Response.fail();
+        }
+    }
+
+    /** Emits a record from a stream-time punctuator. */
+    private static final class Sampler extends ContextualProcessor<String, String, String, String> {
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            context.schedule(
+                    ms(7),
+                    PunctuationType.STREAM_TIME,
+                    time -> context.forward(new Record<>("k" + time % 3, "t" + time, time)));
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            // Only advances stream time.
         }
     }
 

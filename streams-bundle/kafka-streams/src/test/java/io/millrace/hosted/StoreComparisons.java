@@ -103,19 +103,27 @@ final class StoreComparisons {
             StreamsBuilder builder,
             StoreBuilder<?> store,
             BiFunction<S, Record<String, String>, Object> action) {
+        apply(in, builder, store, action).to(store.name());
+    }
+
+    /** Replaces the value of each record that has a key with the result of the action. */
+    static <S extends StateStore> KStream<String, String> apply(
+            KStream<String, String> in,
+            StreamsBuilder builder,
+            StoreBuilder<?> store,
+            BiFunction<S, Record<String, String>, Object> action) {
         builder.addStateStore(store);
-        in.process(
-                        () -> new ContextualProcessor<String, String, String, String>() {
-                            @Override
-                            public void process(Record<String, String> record) {
-                                if (record.key() != null) {
-                                    S opened = context().getStateStore(store.name());
-                                    context().forward(record.withValue(String.valueOf(action.apply(opened, record))));
-                                }
-                            }
-                        },
-                        store.name())
-                .to(store.name());
+        return in.process(
+                () -> new ContextualProcessor<String, String, String, String>() {
+                    @Override
+                    public void process(Record<String, String> record) {
+                        if (record.key() != null) {
+                            S opened = context().getStateStore(store.name());
+                            context().forward(record.withValue(String.valueOf(action.apply(opened, record))));
+                        }
+                    }
+                },
+                store.name());
     }
 
     private static Object value(StateStore store, Record<String, String> record) {
@@ -147,7 +155,7 @@ final class StoreComparisons {
                 + list(store.prefixScan("k", STRING.serializer()));
     }
 
-    private static Object useWindows(WindowStore<String, Object> store, Record<String, String> record) {
+    static Object useWindows(WindowStore<String, Object> store, Record<String, String> record) {
         long start = record.timestamp() / 10 * 10;
         store.put(record.key(), value(store, record), start);
         return list(store.fetch(record.key(), start - 30, start)) + " "
@@ -155,7 +163,7 @@ final class StoreComparisons {
                 + inStoreOrder(store, store.backwardFetch("k1", "k3", start - 20, start));
     }
 
-    private static Object useSessions(SessionStore<String, String> store, Record<String, String> record) {
+    static Object useSessions(SessionStore<String, String> store, Record<String, String> record) {
         long time = record.timestamp();
         List<KeyValue<Windowed<String>, String>> near = list(store.findSessions(record.key(), time - 8, time + 8));
         long start =
