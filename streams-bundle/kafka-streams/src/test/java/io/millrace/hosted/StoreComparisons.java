@@ -151,7 +151,9 @@ final class StoreComparisons {
                 }
             }
         }
-        return previous + " " + seen + list(store.reverseRange("k1", "k3"))
+        // Only the count of an in-memory store without a cache is exact.
+        long count = store.name().matches("values-[13]") ? store.approximateNumEntries() : -1;
+        return previous + " " + count + seen + list(store.reverseRange("k1", "k3"))
                 + list(store.prefixScan("k", STRING.serializer()));
     }
 

@@ -41,6 +41,9 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     private final boolean persistent;
     private boolean cached;
     private long bytes;
+    /** Excludes the entries that were deleted since the last commit. */
+    private long liveEntries;
+
     private boolean open;
 
     /** @param persistent whether it replaces a RocksDB store */
@@ -109,6 +112,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
     }
 
     private void updateHeapUsage(Bytes key, byte[] oldValue, byte[] value) {
+        liveEntries += (value == null ? 0 : 1) - (oldValue == null ? 0 : 1);
         bytes += StoreEntry.heapBytes(key.get().length, value) - StoreEntry.heapBytes(key.get().length, oldValue);
     }
 
@@ -211,7 +215,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
 
     @Override
     public long approximateNumEntries() {
-        return entriesByKey.size();
+        return liveEntries;
     }
 
     @Override
@@ -296,6 +300,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
         open = false;
         iterators.clear();
         entriesByKey.clear();
+        liveEntries = 0;
         sorted = null;
     }
 
