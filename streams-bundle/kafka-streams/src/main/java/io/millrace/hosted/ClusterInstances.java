@@ -5,6 +5,7 @@ import io.millrace.api.cluster.Cluster.Subscription;
 import io.millrace.api.cluster.ClusterNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,7 +44,16 @@ final class ClusterInstances {
         return current != null && current.isShared();
     }
 
-    private Set<Integer> liveNodes() {
+    /** Returns the cluster, unless this node is alone or has no broker. */
+    Optional<Cluster> sharedCluster() {
+        return Optional.ofNullable(cluster.get()).filter(Cluster::isShared);
+    }
+
+    int nodeId() {
+        return nodeId.getAsInt();
+    }
+
+    Set<Integer> liveNodes() {
         Cluster current = cluster.get();
         return current == null
                 ? Set.of()

@@ -38,6 +38,30 @@ record ProgramSettings(Settings effective, Set<String> ignored) {
         return new ProgramSettings(new Settings(given.job(), Map.copyOf(values)), ignored);
     }
 
+    /** @param requested the properties of a main method, which may have values of any type */
+    static ProgramSettings ofMain(Settings given, Map<String, Object> requested) {
+        Properties changed = given.properties();
+        requested.forEach((key, value) -> {
+            if (value != null) {
+                changed.put(key, hasText(value) ? value : value.getClass());
+            }
+        });
+        ProgramSettings settings = of(given, changed);
+        Map<String, Object> objects = new HashMap<>(requested);
+        objects.values().removeIf(value -> value == null || value instanceof String);
+        objects.keySet().removeIf(key -> settings.ignored.contains(key) || Settings.isManaged(key));
+        return new ProgramSettings(
+                new Settings(given.job(), settings.effective.values(), Map.copyOf(objects)), settings.ignored);
+    }
+
+    private static boolean hasText(Object value) {
+        return switch (value) {
+            case String _, Number _, Boolean _, Class<?> _ -> true;
+            case Collection<?> list -> list.stream().allMatch(ProgramSettings::hasText);
+            case null, default -> false;
+        };
+    }
+
     /** Such an interval is valid in a program written for at-least-once processing, but not with transactions. */
     private static boolean exceedsDefaultTransactionTimeout(Map<String, String> values) {
         String interval = values.getOrDefault(COMMIT_INTERVAL, "").strip();

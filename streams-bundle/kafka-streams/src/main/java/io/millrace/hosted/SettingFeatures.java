@@ -36,7 +36,8 @@ final class SettingFeatures {
             return Optional.of("settings of internal topics");
         }
         String key = Settings.withoutClientPrefix(fullKey);
-        if (Settings.isManaged(key)) {
+        // Only the metadata calls of a KafkaStreams object read the endpoint, and they work on both engines.
+        if (Settings.isManaged(key) || key.equals(StreamsConfig.APPLICATION_SERVER_CONFIG)) {
             return Optional.empty();
         }
         if (AdminClientConfig.configNames().contains(key) && !key.equals("metric.reporters")) {

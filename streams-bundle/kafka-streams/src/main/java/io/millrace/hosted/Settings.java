@@ -12,14 +12,19 @@ import java.util.TreeMap;
  * What Kafka Streams is told: the configuration that the user gave the job, and what is the platform's to say.
  *
  * @param values by Kafka Streams' keys
+ * @param objects the values that a main method has given as something other than a string; its code gets them back as they were
  */
-record Settings(String job, Map<String, String> values) {
+record Settings(String job, Map<String, String> values, Map<String, Object> objects) {
 
     /** Before these keys stand those that a client of its own gets. */
     private static final List<String> CLIENTS = List.of("", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "producer.", "admin.");
 
     private static final List<String> FIXED = List.of("application.id", "bootstrap.servers", "processing.guarantee", "state.dir", "group.protocol");
     private static final List<String> SECURITY_PREFIXES = List.of("security.", "sasl.", "ssl.");
+
+    Settings(String job, Map<String, String> values) {
+        this(job, values, Map.of());
+    }
 
     static String withoutClientPrefix(String key) {
         return CLIENTS.stream().filter(prefix -> !prefix.isEmpty() && key.startsWith(prefix)).findFirst().map(prefix -> key.substring(prefix.length())).orElse(key);
@@ -55,11 +60,19 @@ record Settings(String job, Map<String, String> values) {
         return new Settings(job, Map.copyOf(values));
     }
 
+    /** For an application of a main method, whose job may set the application id. @param cluster what a client needs to reach the cluster */
+    static Settings ofMain(String applicationId, Map<String, String> config, Map<String, String> cluster, Path state) throws PluginException {
+        Map<String, String> all = new TreeMap<>(config);
+        all.remove("application.id");
+        cluster.forEach((key, value) -> all.compute(key, (_, given) -> key.equals("bootstrap.servers") ? given : value));
+        return of(applicationId, all, cluster.get("bootstrap.servers"), state);
+    }
+
     /** The same for one of several lives of the job in this process: each has a folder of its own. */
     Settings beside(int number) {
         Map<String, String> own = new TreeMap<>(values);
         own.put("state.dir", Path.of(values.get("state.dir")).resolve(job).resolve("share-" + number).toString());
-        return new Settings(job, Map.copyOf(own));
+        return new Settings(job, Map.copyOf(own), objects);
     }
 
     /** Removes what this node keeps of the job beside its topics. @return how many bytes that were */
@@ -71,6 +84,7 @@ record Settings(String job, Map<String, String> values) {
     Properties properties() {
         Properties properties = new Properties();
         properties.putAll(values);
+        properties.putAll(objects);
         return properties;
     }
 }

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
+import org.apache.kafka.streams.KafkaClientSupplier;
 import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.slf4j.Logger;
@@ -44,23 +46,30 @@ final class StreamsLife implements ProgramLife {
     }
 
     /** To be called in the plugin's scope. */
-    static StreamsLife begin(Settings settings, Topology topology, ClassLoader loader, LocalLogs logs, ClusterInstances instances) {
+    static StreamsLife begin(Settings settings, Topology topology, ProgramCode code, LocalLogs logs, ClusterInstances instances) {
         Properties properties = settings.properties();
         instances.configure(settings.job(), properties);
-        KafkaStreams streams = new KafkaStreams(topology, properties, new InProcessClientSupplier(logs, settings.job(), instances));
-        StreamsLife life = new StreamsLife(settings.job(), streams, loader, instances.onNodeLoss(() -> EarlierLife.endAll(settings, instances)));
+        KafkaClientSupplier clients = code.clientSupplier().orElseGet(() -> properties.containsKey(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG)
+                ? new StreamsConfig(properties).getKafkaClientSupplier() : new InProcessClientSupplier(logs, settings.job(), instances));
+        KafkaStreams streams = new KafkaStreams(topology, properties, clients);
+        StreamsLife life = new StreamsLife(settings.job(), streams, code.loader(), instances.onNodeLoss(() -> EarlierLife.endAll(settings, instances)));
         streams.setUncaughtExceptionHandler(e -> {
             life.failure.compareAndSet(null, new Failure(e));
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
         streams.setStateListener((now, _) -> life.runningSince = now == KafkaStreams.State.RUNNING ? System.nanoTime() : 0);
         try {
+            code.configure(streams);
             streams.start();
         } catch (RuntimeException e) {
             life.close();
             throw new Failure(e);
         }
         return life;
+    }
+
+    KafkaStreams streams() {
+        return streams;
     }
 
     @Override

@@ -6,12 +6,17 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginScope;
+import io.millrace.hosted.query.StorePartition;
+import io.millrace.hosted.query.StoreScanner;
 import io.millrace.hosted.store.HeapBudget;
 import io.millrace.hosted.task.Failure;
 import io.millrace.hosted.task.PatternSources;
 import io.millrace.hosted.task.TopologyFlow;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.FlowProgram;
+import io.millrace.streams.flow.LocalInstance;
+import io.millrace.streams.flow.StorePage;
+import io.millrace.streams.flow.StoreScan;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +29,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,10 +42,7 @@ final class TopologyProgram implements FlowProgram {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopologyProgram.class);
 
-    private final Plugin plugin;
-    private final String className;
-    /** What the program is given each time. */
-    private final Settings given;
+    private final ProgramCode code;
     private final ProgramSettings changes;
     /** With the program's changes. */
     private final Settings settings;
@@ -50,18 +54,16 @@ final class TopologyProgram implements FlowProgram {
     private final boolean needsLocalState;
     private final Optional<Flow> flow;
 
-    private TopologyProgram(Plugin plugin, String className, Settings given, ProgramSettings changes, Shape shape, Supplier<LocalLogs> logs,
+    private TopologyProgram(ProgramCode code, ProgramSettings changes, Shape shape, Supplier<LocalLogs> logs,
             ClusterInstances instances, HeapBudget room) throws PluginException {
-        this.plugin = plugin;
-        this.className = className;
-        this.given = given;
+        this.code = code;
         this.changes = changes;
         this.settings = changes.effective();
         this.shape = shape;
         this.logs = logs;
         this.instances = instances;
         this.room = room;
-        List<Feature> features = EngineChoice.features(settings, shape.builder());
+        List<Feature> features = Stream.concat(EngineChoice.features(settings, shape.builder()).stream(), code.features().stream()).toList();
         this.choice = EngineChoice.of(settings, features);
         this.needsLocalState = features.stream().anyMatch(TopologyFeatures::needsLocalState);
         this.flow = choice.isMillrace() ? Optional.of(flow(settings)) : Optional.empty();
@@ -88,13 +90,18 @@ final class TopologyProgram implements FlowProgram {
 
         @Override
         public PluginScope scope() {
-            return PluginScope.of(plugin);
+            return PluginScope.of(code.loader());
+        }
+
+        @Override
+        public boolean isPaused() {
+            return code.isPaused();
         }
 
         @Override
         public InternalTopologyBuilder builder() {
             try {
-                return Shape.builder(make(plugin, className, given.properties())).rewriteTopology(new StreamsConfig(settings.properties()));
+                return Shape.builder(code.topology()).rewriteTopology(new StreamsConfig(settings.properties()));
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(Failure.line(e), e);
             }
@@ -112,16 +119,34 @@ final class TopologyProgram implements FlowProgram {
         try (var _ = PluginScope.of(plugin)) {
             Properties properties = settings.properties();
             Topology topology = make(plugin, className, properties);
-            ProgramSettings changes = ProgramSettings.of(settings, properties);
-            if (!changes.ignored().isEmpty()) {
-                LOG.warn("job {}: ignoring the program's values for {}, because Millrace manages these settings", settings.job(), changes.ignored());
-            }
-            Shape shape = Shape.of(topology, new StreamsConfig(changes.effective().properties()));
-            return new TopologyProgram(plugin, className, settings, changes, shape, logs, instances, room);
+            return define(new JobClass(plugin, className, settings), topology, ProgramSettings.of(settings, properties), logs, instances, room);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             Throwable cause = e instanceof InvocationTargetException wrapped && wrapped.getCause() != null ? wrapped.getCause() : e;
             throw new PluginException("job " + settings.job() + " (" + className + " of plugin " + plugin.name() + ") cannot be defined: "
                     + Failure.line(cause), cause);
+        }
+    }
+
+    /** To be called with the program's context class loader. */
+    static TopologyProgram define(ProgramCode code, Topology topology, ProgramSettings changes, Supplier<LocalLogs> logs, ClusterInstances instances, HeapBudget room)
+            throws PluginException, ReflectiveOperationException {
+        if (!changes.ignored().isEmpty()) {
+            LOG.warn("job {}: ignoring the program's values for {}, because Millrace manages these settings", changes.effective().job(), changes.ignored());
+        }
+        return new TopologyProgram(code, changes, Shape.of(topology, new StreamsConfig(changes.effective().properties())), logs, instances, room);
+    }
+
+    /** @param given what the class is given each time */
+    private record JobClass(Plugin plugin, String className, Settings given) implements ProgramCode {
+
+        @Override
+        public ClassLoader loader() {
+            return plugin.classLoader();
+        }
+
+        @Override
+        public Topology topology() throws ReflectiveOperationException {
+            return make(plugin, className, given.properties());
         }
     }
 
@@ -175,7 +200,7 @@ final class TopologyProgram implements FlowProgram {
             return shape.lacks(logs::partitions);
         }
         Set<String> topics = logs.topics().stream().filter(pattern.get()).collect(Collectors.toSet());
-        try (var _ = PluginScope.of(plugin)) {
+        try (var _ = PluginScope.of(code.loader())) {
             return shape.among(PatternSources.match(new Lives(settings).builder(), topics)).lacks(logs::partitions);
         }
     }
@@ -187,7 +212,7 @@ final class TopologyProgram implements FlowProgram {
 
     @Override
     public Flow flow(int number) {
-        try (var _ = PluginScope.of(plugin)) {
+        try (var _ = PluginScope.of(code.loader())) {
             return flow(settings.beside(number));
         }
     }
@@ -198,19 +223,49 @@ final class TopologyProgram implements FlowProgram {
     }
 
     @Override
+    public Set<String> stores() {
+        return shape.builder().allStateStoreNames();
+    }
+
+    @Override
+    public StorePage scan(StoreScan scan, LocalInstance instance) {
+        try (var _ = PluginScope.of(code.loader())) {
+            return StoreScanner.scan(scan, partitions(scan.store(), instance), partitionCount(scan.store()));
+        }
+    }
+
+    private static List<StorePartition> partitions(String store, LocalInstance instance) {
+        try {
+            return instance.life().map(life -> StorePartition.of(((StreamsLife) life).streams(), store, null, false))
+                    .orElseGet(() -> StorePartition.of(instance.runningTasks(), store));
+        } catch (InvalidStateStoreException | IllegalStateException e) {
+            // Other nodes may have all partitions; otherwise the merged result names the missing ones.
+            return List.of();
+        }
+    }
+
+    private int partitionCount(String store) {
+        InternalTopologyBuilder builder = shape.builder();
+        LocalLogs topics = logs.get();
+        // A changelog also has the count for a store that a pattern feeds.
+        Stream<String> sources = Stream.concat(Stream.of(settings.job() + "-" + store + "-changelog"), builder.sourceTopicsForStore(store).stream());
+        return builder.globalStateStores().containsKey(store) ? 1 : sources.mapToInt(topic -> topics.partitions(topic).orElse(0)).max().orElse(0);
+    }
+
+    @Override
     public boolean needsLocalState() {
         return needsLocalState;
     }
 
     @Override
     public ProgramLife start() {
-        try (var _ = PluginScope.of(plugin)) {
+        try (var _ = PluginScope.of(code.loader())) {
             if (logs.get().partitions(EarlierLife.checkpointTopic(settings.job())).isPresent()) {
                 // Millrace's engine ran it last. Its files may have uncommitted changes, and no changelog offsets.
                 settings.forget();
             }
             EarlierLife.endAll(settings, instances);
-            return StreamsLife.begin(settings, make(plugin, className, given.properties()), plugin.classLoader(), logs.get(), instances);
+            return StreamsLife.begin(settings, code.topology(), code, logs.get(), instances);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(Failure.line(e), e);
         }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "job", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        description = "List, create, inspect, restart or delete stream jobs.")
+        description = "Run, list, create, inspect, restart or delete stream jobs.", subcommands = {JobRunCommand.class, JobStoreCommand.class})
 final class Jobs implements Runnable {
 
     private static final String NAME = "name";
@@ -57,18 +57,6 @@ final class Jobs implements Runnable {
             return output.printJson(row(NAME, name, "plan", plan));
         }
         System.out.print(plan);
-        return 0;
-    }
-
-    @Command(name = "store", mixinStandardHelpOptions = true, description = "Look up a key in one of a job's state stores.")
-    int store(@Mixin RestTarget target, @Mixin Output output, @Parameters(index = "0", paramLabel = "NAME") String name,
-            @Parameters(index = "1", paramLabel = "STORE") String store, @Parameters(index = "2", paramLabel = "KEY") String key) throws IOException {
-        Map<?, ?> answer = (Map<?, ?>) target.rest().get("/jobs/" + Rest.encode(name) + "/stores/" + Rest.encode(store) + "?key=" + Rest.encode(key));
-        if (output.isJson()) {
-            return output.printJson(answer);
-        }
-        Object value = answer.get("value");
-        System.out.println(value instanceof Map || value instanceof List ? Json.line(value) : value);
         return 0;
     }
 

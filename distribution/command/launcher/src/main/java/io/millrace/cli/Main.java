@@ -45,7 +45,7 @@ public final class Main implements Runnable {
         boolean isOne = line != null;
         return tellingVersion(isOne ? line : new CommandLine(new Main()))
                 // Values that begin with @ are meant as they are.
-                .setExpandAtFiles(arguments.length == 0 || !arguments[0].equals("produce"))
+                .setExpandAtFiles(arguments.length == 0 || !arguments[0].equals("produce") && !isJobRun(arguments))
                 .setUsageHelpWidth(Math.clamp(Terminal.width(), LEAST_COLUMNS, MOST_COLUMNS))
                 .setExecutionExceptionHandler((failure, failed, parsed) -> {
                     failed.getErr().println(told(failure));
@@ -78,6 +78,11 @@ public final class Main implements Runnable {
     }
 
     /** {@code --version}, which picocli gives every command, is the same for all of them. */
+    /** Its arguments are another program's. */
+    private static boolean isJobRun(String... arguments) {
+        return arguments.length > 1 && arguments[0].equals("job") && arguments[1].equals("run");
+    }
+
     private static CommandLine tellingVersion(CommandLine line) {
         line.getCommandSpec().versionProvider(() -> new String[] {Version.text()});
         line.getSubcommands().values().forEach(Main::tellingVersion);

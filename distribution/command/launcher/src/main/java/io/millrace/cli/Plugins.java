@@ -58,12 +58,15 @@ final class Plugins implements Runnable {
 
     private static int handIn(RestTarget target, Output output, PluginFile plugin, String done, String method, String path, String more) throws IOException {
         Rest rest = target.rest();
-        return plugin.fetched(System.err::println, (file, signature) -> {
-            try (PluginProgress progress = new PluginProgress(rest, System.err)) {
-                return tell(output, done, rest.send(method, path + "?filename=" + Rest.encode(file.getFileName().toString()) + "&sha256=" + PluginFile.sha256(file)
-                        + "&tag=" + progress.tag() + (signature.isEmpty() ? "" : "&signature=" + Rest.encode(signature)) + more, file));
-            }
-        });
+        return plugin.fetched(System.err::println, (file, signature) -> tell(output, done, upload(rest, method, path, more, file, signature)));
+    }
+
+    /** @param more further query parameters, each after an ampersand */
+    static Object upload(Rest rest, String method, String path, String more, Path file, String signature) throws IOException {
+        try (PluginProgress progress = new PluginProgress(rest, System.err)) {
+            return rest.send(method, path + "?filename=" + Rest.encode(file.getFileName().toString()) + "&sha256=" + PluginFile.sha256(file)
+                    + "&tag=" + progress.tag() + (signature.isEmpty() ? "" : "&signature=" + Rest.encode(signature)) + more, file);
+        }
     }
 
     @Command(name = "rollback", mixinStandardHelpOptions = true, description = "Roll back to the previous or a given version, or restore a removed plugin.")

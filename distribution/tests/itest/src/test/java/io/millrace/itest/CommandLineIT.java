@@ -170,13 +170,14 @@ class CommandLineIT {
                 "");
     }
 
-    /** Builds the first job on the page about stream jobs. */
+    /** Builds the job class on the page about stream jobs. */
     private void packWordCount() throws IOException {
         String page = Files.readString(PROJECT.resolve("docs/streams.md"));
         String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL)
                 .matcher(page)
                 .results()
                 .map(block -> block.group(1))
+                .filter(block -> block.contains("class WordCount "))
                 .findFirst()
                 .orElseThrow();
         Files.writeString(directory.resolve("WordCount.java"), source);

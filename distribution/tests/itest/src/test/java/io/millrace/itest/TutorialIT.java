@@ -51,7 +51,7 @@ class TutorialIT {
                     "docs/streams.md",
                     directory.resolve("streams"),
                     Map.of(
-                            "millrace plugin install", "millrace start --background\n+",
+                            "millrace job run", "millrace start --background\n+",
                             "{\"name\": \"wordcount\"",
                                     "cp $BLOCK job.json\nmillrace job delete wordcount\nmillrace job create job.json",
                             "millrace plugin update", "cp wordcount-1.0.0.jar wordcount-1.1.0.jar\n+"));
@@ -114,7 +114,7 @@ class TutorialIT {
                     Map.of());
             reader.assertAllExamplesPassed();
             String original = "SELECT id, flag, small, whole, single, wide, price, exact, body, mood::text, token,"
-                    + " data, seen_at, local_at AT TIME ZONE 'UTC', day, clock, array_to_string(tags, '+') FROM samples";
+                + " data, seen_at, local_at AT TIME ZONE 'UTC', day, clock, array_to_string(tags, '+') FROM samples";
             awaitEqual(postgres, "TABLE copies", original);
             assertThat(columnTypes(postgres, "copies"))
                     .containsExactlyInAnyOrder(

@@ -94,6 +94,7 @@ public final class RoutePermissions {
                             "GET /jobs",
                             "GET /jobs/*",
                             "GET /jobs/*/plan",
+                            "GET /jobs/*/stores",
                             "GET /admin/loggers",
                             "GET /admin/loggers/*"),
                     routes(Permission.AUTHENTICATED, "GET /status/kafka"),
@@ -142,7 +143,9 @@ public final class RoutePermissions {
                             "POST /jobs",
                             "DELETE /jobs/*",
                             "POST /jobs/*/restart",
-                            "GET /jobs/*/stores/*"),
+                            "GET /jobs/*/stores/*",
+                            "GET /jobs/*/stores/*/entries",
+                            "GET /jobs/*/stores/*/count"),
                     // A copy's status may quote rows.
                     routes(Permission.VIEW_CONFIGS, "GET /copies", "GET /copies/*"),
                     routes(
@@ -155,6 +158,7 @@ public final class RoutePermissions {
                     routes(
                             Permission.ADMINISTER,
                             "POST /console/data/plugins",
+                            "POST /jobs/*/run",
                             "POST /plugins",
                             "PUT /plugins/*",
                             "DELETE /plugins/*",

@@ -48,6 +48,11 @@ public final class PluginArchive {
         return header.isPresent() ? header.get() : FileVersion.of(fileName).name();
     }
 
+    /** The name of a plain plugin in a file of that name. */
+    public static String plainName(String fileName) {
+        return FileVersion.of(fileName).name();
+    }
+
     /**
      * Checks everything and writes one bundle.
      *

@@ -108,8 +108,13 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
 
     /** Whether the plugin's current version came from a file of that content. */
     boolean isStored(String name, Path file) throws IOException {
+        return isStored(name) && isFrom(name, StagedPlugin.sha256(file));
+    }
+
+    /** Whether the plugin's current version came from a file with that SHA-256. */
+    public boolean isFrom(String name, String sha256) {
         StoredPlugin stored = store.state().plugins().get(name);
-        return stored != null && stored.source().equals(StagedPlugin.sha256(file));
+        return stored != null && stored.source().equals(sha256);
     }
 
     PluginStore store() {

@@ -10,6 +10,7 @@ import io.millrace.api.plugin.PluginChange;
 import io.millrace.api.plugin.PluginEvent;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginManager.PluginInfo;
+import io.millrace.kernel.archive.PluginArchive;
 import io.millrace.kernel.http.Upload;
 import io.millrace.kernel.plugin.LivePlugins;
 import io.millrace.kernel.plugin.PluginExistsException;
@@ -125,7 +126,10 @@ public final class PluginsResource implements Upload {
 
     private HttpAnswer all(HttpCall call) throws IOException, PluginException {
         return switch (call.method()) {
-            case "GET" -> json(200, plugins.list());
+            case "GET" -> json(200, plugins.list().stream()
+                    .filter(plugin -> call.parameter("filename").map(file -> plugin.name().equals(PluginArchive.plainName(file))).orElse(true))
+                    .filter(plugin -> call.parameter("sha256").map(sum -> plugin.current() && plugins.isFrom(plugin.name(), sum.toLowerCase(Locale.ROOT))).orElse(true))
+                    .toList());
             case "POST" -> json(201, received(call, call.parameter("beside").map(Boolean::parseBoolean).orElse(false)
                     ? plugins::installBeside : plugins::install));
             default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins; use GET to list or POST to install");

@@ -3,6 +3,7 @@ package io.millrace.streams.flow;
 import io.millrace.api.job.Program;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A program written for another engine, such as Kafka Streams, that Millrace's engine may be able to run. */
 public interface FlowProgram extends Program {
@@ -25,6 +26,20 @@ public interface FlowProgram extends Program {
     /** Returns the job's config with the changes that the program made to it. */
     default Map<String, String> effectiveConfig(Map<String, String> config) {
         return config;
+    }
+
+    /** Returns the names of the state stores. */
+    default Set<String> stores() {
+        return Set.of();
+    }
+
+    /**
+     * Scans the partitions of one of the {@link #stores} that are running on this node.
+     *
+     * @throws io.millrace.api.http.HttpError if the query does not fit the store
+     */
+    default StorePage scan(StoreScan scan, LocalInstance instance) {
+        throw new IllegalArgumentException("the program has no store named " + scan.store());
     }
 
     /** Returns whether the program has local state that cannot be fully restored from topics. */

@@ -8,6 +8,8 @@ import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
+import io.millrace.streams.flow.StorePage;
+import io.millrace.streams.flow.StoreScan;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +50,11 @@ final class ClusterJobsResource implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws IOException, InterruptedException {
         Optional<OtherNodes> others = OtherNodes.isAsked(call) ? Optional.empty() : nodes.get();
-        boolean isCreate = call.path().size() == 1 && call.method().equals("POST");
+        if (StoreScans.isScan(call)) {
+            return scan(call, others);
+        }
+        boolean isCreate = call.method().equals("POST")
+                && (call.path().size() == 1 || call.path().getLast().equals("run"));
         if (others.isEmpty() || isCreate) {
             return local.handle(call);
         }
@@ -66,6 +72,41 @@ final class ClusterJobsResource implements HttpResource {
         return servedLocally
                 ? localResponse
                 : selectResponse(localResponse, forward(others.get(), call, call.method()));
+    }
+
+    /** A node that is asked by another one responds with its own page, which that node merges. */
+    private HttpAnswer scan(HttpCall call, Optional<OtherNodes> others) throws IOException, InterruptedException {
+        StoreScan scan = StoreScans.parse(call);
+        if (OtherNodes.isAsked(call)) {
+            return HttpAnswer.json(200, MAPPER.writeValueAsBytes(StoreScans.encode(local.scan(call, scan))));
+        }
+        List<StorePage> pages = new ArrayList<>();
+        HttpError localError = null;
+        try {
+            pages.add(local.scan(call, scan));
+        } catch (HttpError e) {
+            localError = e;
+        }
+        boolean isComplete = !pages.isEmpty()
+                && pages.getFirst().counts().size()
+                        >= Math.max(1, pages.getFirst().partitionCount());
+        Optional<HttpAnswer> rejection = Optional.empty();
+        if (!isComplete && others.isPresent()) {
+            for (HttpAnswer response : forward(others.get(), call, "GET").values()) {
+                if (response.status() == 200) {
+                    pages.add(StoreScans.decode(MAPPER.readTree(response.body())));
+                } else if (response.status() == 400 || response.status() == 500) {
+                    rejection = Optional.of(response);
+                }
+            }
+        }
+        if (rejection.isPresent()) {
+            return rejection.get();
+        }
+        if (localError != null && (pages.isEmpty() || localError.status() == 400 || localError.status() == 500)) {
+            throw localError;
+        }
+        return HttpAnswer.json(200, MAPPER.writeValueAsBytes(StoreScans.merge(scan, pages)));
     }
 
     private HttpAnswer handleLocally(HttpCall call) throws IOException {

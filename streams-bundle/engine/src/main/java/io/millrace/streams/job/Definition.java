@@ -1,16 +1,20 @@
 package io.millrace.streams.job;
 
+import io.millrace.api.http.HttpError;
 import io.millrace.api.job.Program;
 import io.millrace.streams.checkpoint.Shape;
 import io.millrace.streams.flow.FlowProgram;
 import io.millrace.streams.plan.Operator;
 import io.millrace.streams.plan.Plan;
 import io.millrace.streams.plan.PlanPage;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
 /** What a job does, as one version of its plugin defines it. */
@@ -103,6 +107,55 @@ sealed interface Definition {
         @Override
         public String drawing(String job) {
             return program.drawing();
+        }
+    }
+
+    /** A {@code main} method, with the applications that it runs now, by their ids. */
+    record Main(Map<String, Definition> applications) implements Definition {
+
+        /** The candidate's applications are checked when it starts them. */
+        @Override
+        public Optional<String> problem(Definition candidate) {
+            return Optional.empty();
+        }
+
+        @Override
+        public String text(String job) {
+            return describe("", Definition::text);
+        }
+
+        @Override
+        public String drawing(String job) {
+            return describe("%% ", Definition::drawing);
+        }
+
+        private String describe(String comment, BiFunction<Definition, String, String> format) {
+            if (applications.isEmpty()) {
+                throw new HttpError(409, "the program has no running KafkaStreams, so it has no plan");
+            }
+            return applications.entrySet().stream()
+                    .map(application -> format.apply(application.getValue(), application.getKey())
+                            .replaceFirst("\n", Matcher.quoteReplacement("\n" + comment + "Application: " + application.getKey() + "\n")))
+                    .collect(Collectors.joining("\n"));
+        }
+
+        @Override
+        public Set<String> reads() {
+            return union(Definition::reads);
+        }
+
+        @Override
+        public Set<String> writes() {
+            return union(Definition::writes);
+        }
+
+        @Override
+        public String engine() {
+            return String.join(", ", union(application -> Set.of(application.engine())));
+        }
+
+        private Set<String> union(Function<Definition, Set<String>> part) {
+            return applications.values().stream().map(part).flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
         }
     }
 

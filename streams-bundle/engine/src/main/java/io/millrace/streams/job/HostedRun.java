@@ -96,6 +96,11 @@ final class HostedRun extends Run {
     }
 
     @Override
+    public Optional<ProgramLife> life() {
+        return Optional.ofNullable(life);
+    }
+
+    @Override
     boolean hasReported() {
         ProgramLife now = life;
         return now != null && now.hasProved();

@@ -1,20 +1,48 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.plugin.Plugin;
+import io.millrace.streams.flow.Application.Recovery;
+import java.util.Map;
+import java.util.function.Function;
 
 /** A job that somebody asked for, whether it can run now or not. Changed under the lock of {@link Jobs}, looked at by anyone. */
 final class Job {
 
     private final JobSpec spec;
     private final boolean fromFile;
-    private final JobCounters counters = new JobCounters();
+    private final JobCounters counters;
+    private final String assignedAs;
+    private final Function<Throwable, Recovery> recovery;
     private volatile Run run;
     private volatile Plugin plugin;
     private volatile Run.Status idle = new Run.Status(JobState.WAITING, "");
 
     Job(JobSpec spec, boolean fromFile) {
+        this(spec, fromFile, new JobCounters(), spec.name(), _ -> Recovery.BACK_OFF);
+    }
+
+    private Job(JobSpec spec, boolean fromFile, JobCounters counters, String assignedAs, Function<Throwable, Recovery> recovery) {
         this.spec = spec;
         this.fromFile = fromFile;
+        this.counters = counters;
+        this.assignedAs = assignedAs;
+        this.recovery = recovery;
+    }
+
+    /** Returns a job for one application of this job's {@code main} method. It shares this job's counters and shard assignment. */
+    Job application(String id, Function<Throwable, Recovery> handler) {
+        return new Job(new JobSpec(id, spec.job(), Map.of()), fromFile, counters, assignedAs, handler);
+    }
+
+    /** The name under which the cluster assigns its shards. */
+    String assignedAs() {
+        return assignedAs;
+    }
+
+    /** Makes a run of this job recover from failures as the job wants. */
+    <R extends Run> R supervised(R created) {
+        created.recovery = recovery;
+        return created;
     }
 
     void runs(Run run, Plugin plugin) {

@@ -3,12 +3,13 @@ package io.millrace.streams.job;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.log.LocalLogs;
-import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Flow;
+import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.shard.Shard;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -241,12 +242,22 @@ final class JobRun extends Run {
             throw new HttpError(503, "job " + spec.name() + " is " + status.state() + " and its state cannot be queried"
                     + (status.detail().isEmpty() ? "" : ": " + status.detail()));
         }
-        try {
-            return workers.ask(task -> task.ask(store, key)).orElseThrow(() -> new HttpError(404, "store " + store + " has no entry for the key " + key));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpError(503, "the node is shutting down");
+        List<RunningTask> running = runningTasks();
+        if (running.size() < tasks) {
+            throw new HttpError(503, "job " + spec.name() + " is restarting; retry the query");
         }
+        for (RunningTask task : running) {
+            Optional<String> found = task.call(() -> task.task().ask(store, key));
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        throw new HttpError(404, "store " + store + " has no entry for the key " + key);
+    }
+
+    @Override
+    public List<RunningTask> runningTasks() {
+        return workers.runningTasks();
     }
 
     @Override

@@ -9,11 +9,13 @@ import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginHost;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
+import io.millrace.streams.flow.MainSpec;
 import io.millrace.streams.job.ShardPlacement.Mode;
 import io.millrace.streams.local.LocalCheckpoints;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +41,7 @@ final class Jobs implements PluginHost, HealthCheck {
     /** All plugins, including those without jobs. */
     private final Set<Plugin> installed = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<ProgramHost> hosts;
+    private final ApplicationIds applicationIds = new ApplicationIds();
     /** Null as long as there is no broker, as the placement is. */
     private RunFactory maker;
     private ShardPlacement placement;
@@ -51,7 +54,7 @@ final class Jobs implements PluginHost, HealthCheck {
 
     synchronized void brokerArrived(Broker arrived, LocalLogs local, ShardPlacement places, LocalCheckpoints checkpoints) {
         placement = places;
-        maker = new RunFactory(hosts, arrived, local, places, checkpoints);
+        maker = new RunFactory(hosts, arrived, local, places, checkpoints, applicationIds);
         part = places.mode(Mode.NONE);
         jobs.values().forEach(this::startIfPossible);
     }
@@ -136,9 +139,11 @@ final class Jobs implements PluginHost, HealthCheck {
             job.idle(JobState.ELSEWHERE, placement.idleReason());
             return;
         }
-        Plugin plugin = provider(job.spec().job());
+        Optional<String> named = job.spec().main().map(MainSpec::plugin);
+        Plugin plugin = named.isEmpty() ? provider(job.spec().job())
+                : installed.stream().filter(one -> one.name().equals(named.get()) && one.current()).findFirst().orElse(null);
         if (plugin == null) {
-            job.idle(JobState.WAITING, MissingJobClass.describe(job.spec().job(), installed));
+            job.idle(JobState.WAITING, named.map(name -> "waits for the plugin " + name).orElseGet(() -> MissingJobClass.describe(job.spec().job(), installed)));
             return;
         }
         try {
@@ -173,6 +178,7 @@ final class Jobs implements PluginHost, HealthCheck {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+            applicationIds.release(job.spec().name(), job.spec().name());
         }
         job.idle(JobState.WAITING, why);
     }
@@ -236,12 +242,15 @@ final class Jobs implements PluginHost, HealthCheck {
     @Override
     public synchronized void handOver(Plugin current, Plugin candidate) throws PluginException {
         List<Job> moving = running(current);
-        boolean provides = index(candidate);
+        index(candidate);
+        Map<Job, Definition> previous = new HashMap<>();
+        moving.forEach(job -> previous.put(job, job.run().definition()));
         try {
             endSoon(moving);
             for (Job job : moving) {
                 halt(job, "switching to version " + candidate.version() + " of its plugin");
                 Run run = maker.create(job, candidate, plugins.get(candidate), part);
+                run.succeed(previous.get(job));
                 job.runs(run, candidate);
                 run.start();
             }
@@ -268,10 +277,8 @@ final class Jobs implements PluginHost, HealthCheck {
         plugins.remove(current);
         installed.remove(current);
         installed.add(candidate);
-        if (provides) {
-            // Jobs that waited for something only the new version provides.
-            jobs.values().forEach(this::startIfPossible);
-        }
+        // Jobs that waited for something only the new version provides.
+        jobs.values().forEach(this::startIfPossible);
     }
 
     @Override

@@ -7,9 +7,11 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.plugin.Plugin;
+import io.millrace.streams.flow.StorePage;
+import io.millrace.streams.flow.StoreScan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -34,7 +36,7 @@ final class JobsResource {
         return switch (path.size()) {
             case 1 -> switch (call.method()) {
                 case "GET" -> json(200, MAPPER.createArrayNode().addAll(jobs.list().stream().map(JobsResource::describe).toList()));
-                case "POST" -> create(call);
+                case "POST" -> create(call, null);
                 default -> throw new HttpError(405, call.method() + " /jobs is not supported; use GET or POST");
             };
             case 2 -> switch (call.method()) {
@@ -45,6 +47,12 @@ final class JobsResource {
             case 3 -> {
                 if (path.get(2).equals("plan") && call.method().equals("GET")) {
                     yield plan(call, run(path.get(1)));
+                }
+                if (path.get(2).equals("stores") && call.method().equals("GET")) {
+                    yield json(200, run(path.get(1)).stores().keySet());
+                }
+                if (path.get(2).equals("run") && call.method().equals("POST")) {
+                    yield create(call, path.get(1));
                 }
                 if (!path.get(2).equals("restart") || !call.method().equals("POST")) {
                     throw new HttpError(404, "unknown route; use POST /jobs/{name}/restart or GET /jobs/{name}/plan");
@@ -62,6 +70,11 @@ final class JobsResource {
             }
             default -> throw new HttpError(404, "unknown route under /jobs/{name}/{..}/{..}");
         };
+    }
+
+    /** Scans this node's partitions of the store that the call names. */
+    StorePage scan(HttpCall call, StoreScan scan) {
+        return run(call.path().get(1)).scan(call.path().get(3), scan);
     }
 
     private Job job(String name) {
@@ -83,12 +96,19 @@ final class JobsResource {
                 (drawn ? run.definition().drawing(run.spec.name()) : run.definition().text(run.spec.name())).getBytes(StandardCharsets.UTF_8));
     }
 
-    private HttpAnswer create(HttpCall call) throws IOException {
+    /** @param mainJob the name in {@code POST /jobs/{name}/run}, which needs more rights because it can run any class of a plugin; else null */
+    private HttpAnswer create(HttpCall call, String mainJob) throws IOException {
         JobSpec spec;
         try {
             spec = JobSpec.read(call.body(), "the request");
         } catch (IllegalArgumentException e) {
             throw new HttpError(400, e.getMessage());
+        }
+        if (mainJob == null && spec.main().isPresent()) {
+            throw new HttpError(400, "a job that runs main() is created with POST /jobs/" + spec.name() + "/run");
+        }
+        if (mainJob != null && !(spec.main().isPresent() && spec.name().equals(mainJob))) {
+            throw new HttpError(400, "the request must have the field plugin, and the name " + mainJob);
         }
         if (!made.create(spec)) {
             throw new HttpError(409, "job " + spec.name() + " already exists; delete it first or choose another name");
@@ -112,6 +132,7 @@ final class JobsResource {
         node.put("name", job.spec().name());
         node.put("job", job.spec().job());
         node.set("config", MAPPER.valueToTree(job.spec().config()));
+        job.spec().mainFields().forEach((field, value) -> node.set(field, MAPPER.valueToTree(value)));
         node.put("state", status.state().name());
         node.put("detail", status.detail());
         if (plugin != null) {
@@ -119,6 +140,9 @@ final class JobsResource {
             node.put("plugin_version", plugin.version());
         }
         if (run != null) {
+            if (run.definition() instanceof Definition.Main main) {
+                node.set("application_ids", MAPPER.valueToTree(main.applications().keySet()));
+            }
             node.put("engine", run.definition().engine());
             node.set("reads", MAPPER.valueToTree(run.definition().reads()));
             node.set("writes", MAPPER.valueToTree(run.definition().writes()));

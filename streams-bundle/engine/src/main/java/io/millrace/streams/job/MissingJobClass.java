@@ -17,8 +17,8 @@ final class MissingJobClass {
                 .map(Plugin::name)
                 .min(Comparator.naturalOrder())
                 .map(plugin -> "plugin " + plugin + " has the class " + job + ", but it is not a job; a job is a public"
-                        + " class that implements Supplier<Topology> or Function<Properties, Topology>, and a main()"
-                        + " method is not run")
+                        + " class that implements Supplier<Topology> or Function<Properties, Topology>; to run its"
+                        + " main() method, use: millrace job run")
                 .orElse("waits for a plugin that provides the job " + job);
     }
 }

@@ -1,21 +1,33 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.http.HttpError;
+import io.millrace.api.job.ProgramLife;
 import io.millrace.streams.checkpoint.UnfitStateException;
+import io.millrace.streams.flow.Application.Recovery;
+import io.millrace.streams.flow.FlowProgram;
+import io.millrace.streams.flow.LocalInstance;
+import io.millrace.streams.flow.RunningTask;
+import io.millrace.streams.flow.StorePage;
+import io.millrace.streams.flow.StoreScan;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A job from its start to its stop, restarts after failures included. A virtual thread watches over its lives. */
-abstract class Run {
+abstract class Run implements LocalInstance {
 
     private static final Logger LOG = LoggerFactory.getLogger(Run.class);
     static final long LOOK_MILLIS = 250;
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     final JobSpec spec;
     final JobCounters counters;
@@ -24,6 +36,8 @@ abstract class Run {
     volatile Status status = new Status(JobState.STARTING, "");
     private final AtomicInteger restarts = new AtomicInteger();
     private volatile Thread watch;
+    /** Decides what follows a failure. Set before the start. */
+    Function<Throwable, Recovery> recovery = _ -> Recovery.BACK_OFF;
 
     Run(JobSpec spec, JobCounters counters) {
         this.spec = spec;
@@ -47,6 +61,49 @@ abstract class Run {
     String ask(String store, String key) {
         throw new HttpError(404, "job " + spec.name() + " does not support state queries (key " + key + ", store " + store
                 + "); only Kafka Streams jobs can be queried");
+    }
+
+    /** Returns the stores that can be queried, each with the run that has it. */
+    Map<String, Run> stores() {
+        Map<String, Run> stores = new TreeMap<>();
+        if (definition() instanceof Definition.Hosted(FlowProgram program)) {
+            program.stores().forEach(store -> stores.put(store, this));
+        }
+        return stores;
+    }
+
+    /** @throws HttpError if the job has no such store */
+    final Run owner(String store) {
+        Map<String, Run> stores = stores();
+        if (!stores.containsKey(store)) {
+            throw new HttpError(404, "the job has no store named " + store + "; it has " + stores.keySet());
+        }
+        return stores.get(store);
+    }
+
+    /** Removes the application id from a key of {@link #stores}. */
+    static String unqualified(String store) {
+        return store.substring(store.indexOf(':') + 1);
+    }
+
+    /** Scans this node's partitions of a store. @param store a key of {@link #stores} */
+    final StorePage scan(String store, StoreScan scan) {
+        Run owner = owner(store);
+        return ((FlowProgram) ((Definition.Hosted) owner.definition()).program()).scan(scan, owner);
+    }
+
+    @Override
+    public List<RunningTask> runningTasks() {
+        return List.of();
+    }
+
+    @Override
+    public Optional<ProgramLife> life() {
+        return Optional.empty();
+    }
+
+    /** Called before the start, if this run replaces one of the plugin's previous version. */
+    void succeed(Definition previous) {
     }
 
     abstract int tasks();
@@ -108,7 +165,11 @@ abstract class Run {
                     LOG.info("job {} stopped without a final commit, and will reprocess the uncommitted records at its next start: {}", spec.name(), message);
                     continue;
                 }
-                Optional<Duration> pause = failure.get() instanceof UnfitStateException ? Optional.empty() : budget.failed(System.nanoTime());
+                Optional<Duration> pause = failure.get() instanceof UnfitStateException ? Optional.empty() : switch (recovery.apply(failure.get())) {
+                    case BACK_OFF -> budget.failed(System.nanoTime());
+                    case RETRY -> Optional.of(RETRY_PAUSE);
+                    case STOP -> Optional.empty();
+                };
                 if (pause.isEmpty()) {
                     LOG.error("job {} failed and will not be restarted automatically: {}", spec.name(), message, failure.get());
                     status = new Status(JobState.FAILED, message);
@@ -139,7 +200,7 @@ abstract class Run {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             Status now = status();
-            boolean settled = now.state() == JobState.WAITING || now.state() == JobState.ELSEWHERE
+            boolean settled = now.state() == JobState.WAITING || now.state() == JobState.ELSEWHERE || now.state() == JobState.STOPPED
                     || now.state() == JobState.RUNNING && hasReported();
             if (settled) {
                 return Optional.empty();

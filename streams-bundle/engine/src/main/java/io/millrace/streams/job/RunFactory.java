@@ -9,6 +9,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.FlowProgram;
+import io.millrace.streams.flow.MainHost;
 import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.plan.PlanBuilder;
 import io.millrace.streams.shard.Shard;
@@ -31,12 +32,17 @@ record RunFactory(
         Broker broker,
         LocalLogs logs,
         ShardPlacement placement,
-        LocalCheckpoints checkpoints) {
+        LocalCheckpoints checkpoints,
+        ApplicationIds applicationIds) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunFactory.class);
 
     /** @param provided the plugin's job classes, by the name that job specifications use */
     Definition define(JobSpec spec, Plugin plugin, Map<String, String> provided) throws PluginException {
+        if (spec.main().isPresent()) {
+            launcher(spec, plugin);
+            return new Definition.Main(Map.of());
+        }
         String className = provided.get(spec.job());
         if (className == null) {
             throw new PluginException("plugin " + plugin.name() + " " + plugin.version() + " does not provide the job "
@@ -65,61 +71,96 @@ record RunFactory(
         }
     }
 
+    private MainHost.Launcher launcher(JobSpec spec, Plugin plugin) throws PluginException {
+        for (ProgramHost host : hosts) {
+            if (host instanceof MainHost mainHost) {
+                return mainHost.defineMain(
+                        plugin,
+                        spec.main().orElseThrow(),
+                        spec.name(),
+                        spec.config(),
+                        broker.clientSettings("Job:" + spec.name()));
+            }
+        }
+        throw new PluginException("job " + spec.name() + " cannot run, because this installation lacks Kafka Streams");
+    }
+
     /** @param mode how this node runs jobs */
     Run create(Job job, Plugin plugin, Map<String, String> provided, ShardPlacement.Mode mode) throws PluginException {
         JobSpec spec = job.spec();
-        try {
-            Definition definition = define(spec, plugin, provided);
-            return switch (definition) {
-                case Definition.Planned dsl -> {
-                    // Tasks of a DSL job check each other's progress, so they must all run on one node.
-                    Flow flow = new DslFlow(spec.name(), dsl.plan());
-                    yield create(job, plugin, definition, mode, flow, _ -> flow);
-                }
-                case Definition.Hosted hosted -> {
-                    Optional<Flow> flow =
-                            hosted.program() instanceof FlowProgram program ? program.flow() : Optional.empty();
-                    if (flow.isEmpty()) {
-                        if (!(hosted.program() instanceof FlowProgram program && program.needsLocalState())) {
-                            deleteLocalState(spec, mode);
-                        }
-                        yield new HostedRun(spec, hosted.program(), broker, logs, job.counters());
-                    }
-                    yield create(
-                            job,
-                            plugin,
-                            definition,
-                            mode,
-                            flow.get(),
-                            shard ->
-                                    shard.isAll() ? flow.get() : ((FlowProgram) hosted.program()).flow(shard.number()));
-                }
-            };
-        } catch (IllegalArgumentException e) {
-            throw new PluginException(e.getMessage(), e);
+        if (spec.main().isPresent()) {
+            JobPrincipal principal = new JobPrincipal(spec.name());
+            RunFactory bound = new RunFactory(
+                    hosts, principal.bind(broker), principal.bind(logs), placement, checkpoints, applicationIds);
+            return new MainRun(job, launcher(spec, plugin), bound, mode);
         }
+        try {
+            applicationIds.reserve(spec.name(), spec.name());
+        } catch (IllegalStateException e) {
+            throw new PluginException(
+                    "job " + spec.name() + " cannot run, because its name is its application.id: " + e.getMessage(), e);
+        }
+        try {
+            return create(job, plugin.classLoader(), define(spec, plugin, provided), mode);
+        } catch (IllegalArgumentException e) {
+            applicationIds.release(spec.name(), spec.name());
+            throw new PluginException(e.getMessage(), e);
+        } catch (PluginException | RuntimeException e) {
+            applicationIds.release(spec.name(), spec.name());
+            throw e;
+        }
+    }
+
+    /** @throws IllegalArgumentException if a setting of the engine is invalid */
+    Run create(Job job, ClassLoader loader, Definition definition, ShardPlacement.Mode mode) {
+        JobSpec spec = job.spec();
+        return switch (definition) {
+            case Definition.Main _ -> throw new IllegalStateException("a main method is not a topology");
+            case Definition.Planned dsl -> {
+                // Tasks of a DSL job check each other's progress, so they must all run on one node.
+                Flow flow = new DslFlow(spec.name(), dsl.plan());
+                yield create(job, loader, definition, mode, flow, _ -> flow);
+            }
+            case Definition.Hosted hosted -> {
+                Optional<Flow> flow =
+                        hosted.program() instanceof FlowProgram program ? program.flow() : Optional.empty();
+                if (flow.isEmpty()) {
+                    if (!(hosted.program() instanceof FlowProgram program && program.needsLocalState())) {
+                        deleteLocalState(spec, mode);
+                    }
+                    yield job.supervised(new HostedRun(spec, hosted.program(), broker, logs, job.counters()));
+                }
+                yield create(
+                        job,
+                        loader,
+                        definition,
+                        mode,
+                        flow.get(),
+                        shard -> shard.isAll() ? flow.get() : ((FlowProgram) hosted.program()).flow(shard.number()));
+            }
+        };
     }
 
     private Run create(
             Job job,
-            Plugin plugin,
+            ClassLoader loader,
             Definition definition,
             ShardPlacement.Mode mode,
             Flow flow,
             Function<Shard, Flow> flows) {
         boolean distributed = mode == ShardPlacement.Mode.SHARDED;
         JobSpec spec = effectiveSpec(job.spec(), definition);
-        Function<Shard, JobRun> shardFactory = shard -> new JobRun(
+        Function<Shard, JobRun> shardFactory = shard -> job.supervised(new JobRun(
                 spec,
                 definition,
                 flows.apply(shard),
-                plugin.classLoader(),
+                loader,
                 broker,
                 logs,
                 job.counters(),
                 shard,
                 distributed || broker.isForeign(),
-                checkpoints);
+                checkpoints));
         // Always created, because the constructor validates the configuration.
         JobRun unsharded = shardFactory.apply(Shard.ALL);
         boolean sharded = definition instanceof Definition.Hosted;
@@ -130,7 +171,7 @@ record RunFactory(
                         definition,
                         flow,
                         logs,
-                        () -> placement.assignedShards(job.spec().name(), sharded),
+                        () -> placement.assignedShards(job.assignedAs(), sharded),
                         shardFactory)
                 : unsharded;
     }

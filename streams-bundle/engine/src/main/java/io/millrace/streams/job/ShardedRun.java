@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.flow.Flow;
+import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.shard.Shard;
 import java.util.Comparator;
 import java.util.List;
@@ -166,6 +167,13 @@ final class ShardedRun extends Run {
             }
         }
         throw error;
+    }
+
+    @Override
+    public List<RunningTask> runningTasks() {
+        return shards.values().stream()
+                .flatMap(shard -> shard.runningTasks().stream())
+                .toList();
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.millrace.streams.job;
 
-import io.millrace.api.http.HttpError;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.streams.flow.InputPartition;
+import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.local.LocalCheckpoints;
 import java.util.ArrayList;
@@ -11,14 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -38,7 +32,6 @@ final class Worker {
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CHECKPOINT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int ANSWER_SECONDS = 10;
     /** Without a commit for days, the broker forgets the group's offsets and the transactional id. */
     private static final long REFRESH_NANOS = TimeUnit.HOURS.toNanos(1);
     /** Who has nothing to commit hears only by trying that another node does its tasks. */
@@ -55,9 +48,9 @@ final class Worker {
     private final LocalState state;
     private final List<Feeder> feeders = new ArrayList<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-    private final Queue<FutureTask<Optional<String>>> questions = new ConcurrentLinkedQueue<>();
     private final Semaphore signals = new Semaphore(0);
     private long checkpointCheckedAt = System.nanoTime();
+    private final TaskCalls calls = new TaskCalls(signals::release);
     private volatile boolean stopping;
     private volatile boolean leaving;
     private volatile Progress progress = Progress.NONE;
@@ -85,6 +78,7 @@ final class Worker {
             state.restore(task);
             task.begin(ready.metadata());
         }
+        calls.open(tasks);
     }
 
     private LogReader reader(String topic, int partition) {
@@ -118,8 +112,8 @@ final class Worker {
         while (!stopping) {
             int done = 0;
             deliver();
-            answer();
             checkpointIfDue();
+            calls.runPending();
             for (Task task : tasks) {
                 done += turn(task);
             }
@@ -190,24 +184,8 @@ final class Worker {
         return next == Long.MAX_VALUE ? next : TimeUnit.MILLISECONDS.toNanos(Math.max(0, next - System.currentTimeMillis()));
     }
 
-    private void answer() {
-        for (FutureTask<Optional<String>> question = questions.poll(); question != null; question = questions.poll()) {
-            question.run();
-        }
-    }
-
-    /** Of the first of the tasks that has an answer. Thread-safe; blocks until the worker has a moment. */
-    Optional<String> ask(Function<Task, Optional<String>> question) throws InterruptedException {
-        FutureTask<Optional<String>> asked = new FutureTask<>(() -> tasks.stream().map(question).flatMap(Optional::stream).findFirst());
-        questions.add(asked);
-        signals.release();
-        try {
-            return asked.get(ANSWER_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException failed ? failed : new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new HttpError(503, "the job was busy for " + ANSWER_SECONDS + " s; retry the query");
-        }
+    List<RunningTask> runningTasks() {
+        return calls.tasks();
     }
 
     /** Commits between any two records, if it is time to. @return how many it processed */
@@ -311,6 +289,7 @@ final class Worker {
     /** Lets go of what the tasks hold. On the worker's thread, as its last act. */
     void end() {
         stopping = true;
+        calls.close();
         state.close();
         for (Task task : tasks) {
             try {

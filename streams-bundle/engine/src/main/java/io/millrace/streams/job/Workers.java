@@ -2,6 +2,7 @@ package io.millrace.streams.job;
 
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.flow.Part;
+import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
 import io.millrace.streams.local.LocalCheckpoints;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 
 /** A job's tasks, shared out among workers with a thread each: one life of the job. If one worker fails, all stop. */
 final class Workers implements AutoCloseable {
@@ -151,15 +151,8 @@ final class Workers implements AutoCloseable {
         return Optional.ofNullable(failure.get());
     }
 
-    /** Asks the tasks, each on its own thread, until one has an answer. Blocks for as long as a record takes. */
-    Optional<String> ask(Function<Task, Optional<String>> question) throws InterruptedException {
-        for (Worker worker : workers) {
-            Optional<String> answer = worker.ask(question);
-            if (answer.isPresent()) {
-                return answer;
-            }
-        }
-        return Optional.empty();
+    List<RunningTask> runningTasks() {
+        return workers.stream().flatMap(worker -> worker.runningTasks().stream()).toList();
     }
 
     /** Throws what has failed beside the workers' threads. */

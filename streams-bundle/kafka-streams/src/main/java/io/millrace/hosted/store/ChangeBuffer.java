@@ -5,11 +5,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
 import org.apache.kafka.streams.processor.internals.ProcessorRecordContext;
 import org.apache.kafka.streams.query.Position;
+import org.apache.kafka.streams.query.PositionBound;
+import org.apache.kafka.streams.query.Query;
+import org.apache.kafka.streams.query.QueryConfig;
+import org.apache.kafka.streams.query.QueryResult;
 import org.apache.kafka.streams.state.internals.CacheFlushListener;
+import org.apache.kafka.streams.state.internals.StoreQueryUtils;
 
 /**
  * Buffers a store's changes since the last commit, and acts as both record cache and changelog writer. With caching
@@ -87,6 +93,11 @@ final class ChangeBuffer {
 
     Position position() {
         return position.get();
+    }
+
+    /** Serves a query of {@code KafkaStreams.query} through the store's own read methods. */
+    <R> QueryResult<R> query(StateStore store, Query<R> query, PositionBound bound, QueryConfig config) {
+        return StoreQueryUtils.handleBasicQueries(query, bound, config, store, position(), context);
     }
 
     void onGrowth(Runnable callback) {

@@ -12,6 +12,10 @@ import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
 import org.apache.kafka.streams.processor.internals.RecordBatchingStateRestoreCallback;
 import org.apache.kafka.streams.processor.internals.metrics.TaskMetrics;
 import org.apache.kafka.streams.query.Position;
+import org.apache.kafka.streams.query.PositionBound;
+import org.apache.kafka.streams.query.Query;
+import org.apache.kafka.streams.query.QueryConfig;
+import org.apache.kafka.streams.query.QueryResult;
 import org.apache.kafka.streams.state.internals.CacheFlushListener;
 import org.apache.kafka.streams.state.internals.CachedStateStore;
 
@@ -208,6 +212,11 @@ abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, H
     @Override
     public final Position getPosition() {
         return changes.position();
+    }
+
+    @Override
+    public final <R> QueryResult<R> query(Query<R> query, PositionBound bound, QueryConfig config) {
+        return changes.query(this, query, bound, config);
     }
 
     @Override

@@ -43,6 +43,15 @@ public final class PatternSources {
         return topology;
     }
 
+    /** Undoes {@link #match}, for a topology that cannot be built anew. */
+    public static void unmatch(InternalTopologyBuilder topology) {
+        if (!patterns(topology).isEmpty()) {
+            Nodes.subscribe(topology, Set.of());
+            Map<String, List<String>> sourceTopics = readField(topology, "nodeToSourceTopics");
+            sourceTopics.keySet().removeAll(patterns(topology).keySet());
+        }
+    }
+
     /**
      * Returns a filter for matching topics, or empty if no source has a pattern. The job's internal topics never match.
      */

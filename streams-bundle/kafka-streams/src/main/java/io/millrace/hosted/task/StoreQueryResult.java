@@ -1,28 +1,15 @@
 package io.millrace.hosted.task;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.LRUMap;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Optional;
-import java.util.function.Function;
-import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.processor.StateStore;
-import org.apache.kafka.streams.state.AggregationWithHeaders;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.ReadOnlyKeyValueStore;
 import org.apache.kafka.streams.state.SessionStore;
-import org.apache.kafka.streams.state.ValueAndTimestamp;
-import org.apache.kafka.streams.state.ValueTimestampHeaders;
 import org.apache.kafka.streams.state.VersionedKeyValueStore;
 import org.apache.kafka.streams.state.VersionedRecord;
 import org.apache.kafka.streams.state.WindowStore;
@@ -30,20 +17,13 @@ import org.apache.kafka.streams.state.WindowStore;
 /** The JSON result of a store query: the key's value, or one value per window or session. */
 public final class StoreQueryResult {
 
-    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
-
-    /** Uses its own type cache, because the shared one would keep the plugin's classes from being unloaded. */
-    private final ObjectMapper mapper =
-            new ObjectMapper().setTypeFactory(TypeFactory.defaultInstance().withCache(new LRUMap<>(16, 64)));
-
     private final ObjectNode node;
-
-    private final StoreSerializers serializers;
+    private final StoreJson json;
 
     public StoreQueryResult(StateStore store, Object key) {
-        serializers = new StoreSerializers(store);
-        node = mapper.createObjectNode().put("store", store.name());
-        node.set("key", json(key, serializers::key));
+        json = new StoreJson(store);
+        node = JsonNodeFactory.instance.objectNode().put("store", store.name());
+        node.set("key", json.key(key));
     }
 
     /** Queries the store of one task. */
@@ -68,7 +48,7 @@ public final class StoreQueryResult {
     }
 
     public void value(Object value) {
-        node.set("value", json(value));
+        node.set("value", json.value(value));
     }
 
     /** Closes the iterator. */
@@ -77,7 +57,7 @@ public final class StoreQueryResult {
         try (iterator) {
             while (iterator.hasNext()) {
                 KeyValue<? extends Windowed<?>, ?> window = iterator.next();
-                windows.addObject().put("start", window.key.window().start()).set("value", json(window.value));
+                windows.addObject().put("start", window.key.window().start()).set("value", json.value(window.value));
             }
         }
     }
@@ -91,7 +71,7 @@ public final class StoreQueryResult {
                 sessions.addObject()
                         .put("start", session.key.window().start())
                         .put("end", session.key.window().end())
-                        .set("value", json(session.value));
+                        .set("value", json.value(session.value));
             }
         }
     }
@@ -104,56 +84,5 @@ public final class StoreQueryResult {
                                 && !node.has("value")
                 ? Optional.empty()
                 : Optional.of(node.toString());
-    }
-
-    private JsonNode json(Object value) {
-        return json(value, serializers::value);
-    }
-
-    /** Prefers the store's own format if that is a JSON object or array, then Jackson's, then the bytes as text. */
-    private JsonNode json(Object value, Function<Object, Optional<byte[]>> serializer) {
-        Object unwrapped = switch (value) {
-            case ValueAndTimestamp<?> timed -> timed.value();
-            case ValueTimestampHeaders<?> timed -> timed.value();
-            case AggregationWithHeaders<?> aggregate -> aggregate.aggregation();
-            case Bytes bytes -> bytes.get();
-            case null, default -> value;
-        };
-        if (unwrapped == null
-                || unwrapped instanceof String
-                || unwrapped instanceof Number
-                || unwrapped instanceof byte[]) {
-            return mapper.valueToTree(unwrapped);
-        }
-        Optional<byte[]> stored = serializer.apply(unwrapped);
-        try {
-            return stored.flatMap(this::parse).orElseGet(() -> mapper.valueToTree(unwrapped));
-        } catch (IllegalArgumentException e) {
-            // Jackson cannot serialize this type.
-            return mapper.getNodeFactory()
-                    .textNode(stored.map(StoreQueryResult::text).orElseGet(unwrapped::toString));
-        }
-    }
-
-    private Optional<JsonNode> parse(byte[] bytes) {
-        try {
-            return Optional.ofNullable(mapper.reader()
-                            .with(
-                                    DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
-                                    DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                            .readTree(bytes))
-                    .filter(JsonNode::isContainerNode);
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Returns printable UTF-8 as it is, and anything else in Base64. */
-    private static String text(byte[] bytes) {
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        boolean binary = text.chars()
-                .anyMatch(c -> c == REPLACEMENT_CHARACTER || Character.isISOControl(c) && !Character.isWhitespace(c));
-        return binary ? Base64.getEncoder().encodeToString(bytes) : text;
     }
 }

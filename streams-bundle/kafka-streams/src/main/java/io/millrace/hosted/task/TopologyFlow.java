@@ -49,6 +49,11 @@ public final class TopologyFlow implements Flow {
          */
         InternalTopologyBuilder builder();
 
+        /** Returns whether the program wants no records processed and no punctuators run for now. */
+        default boolean isPaused() {
+            return false;
+        }
+
         /** @param topology the topology, subscribed to the existing topics */
         Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions);
     }

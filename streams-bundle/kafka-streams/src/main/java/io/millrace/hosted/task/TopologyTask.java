@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Metric;
@@ -64,6 +65,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     private final List<TopicInput> inputs = new ArrayList<>();
     private final List<ProcessorNode<?, ?, ?, ?>> initializedNodes = new ArrayList<>();
     private long processed;
+    private BooleanSupplier paused = () -> false;
     /** Read by the workers of other tasks. */
     private volatile boolean readFromStart;
 
@@ -113,6 +115,10 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     @Override
     public List<? extends InputPartition> inputs() {
         return inputs;
+    }
+
+    void pauseWhile(BooleanSupplier condition) {
+        paused = condition;
     }
 
     TaskContext context() {
@@ -218,7 +224,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     @Override
     public int process(int max) {
         try {
-            return processRecords(max);
+            return paused.getAsBoolean() ? 0 : processRecords(max);
         } finally {
             stores.requireWithinBudget();
         }
@@ -289,7 +295,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     public boolean tick(long now) {
         scheduler.now(now);
         try {
-            return scheduler.punctuateWallClockTime(this);
+            return !paused.getAsBoolean() && scheduler.punctuateWallClockTime(this);
         } finally {
             stores.requireWithinBudget();
         }

@@ -55,13 +55,15 @@ final class TopologyTasks implements Tasks {
     public Task make(int part, int partition, ToIntFunction<String> partitions, Output output) {
         int group = nodeGroupIds.get(part);
         try (var _ = source.scope()) {
-            return new TopologyTask(
+            TopologyTask task = new TopologyTask(
                     new TaskId(group, partition),
                     builder.buildSubtopology(group),
                     shared,
                     builder.topologyConfigs().getTaskConfig(),
                     partitions,
                     output);
+            task.pauseWhile(source::isPaused);
+            return task;
         }
     }
 

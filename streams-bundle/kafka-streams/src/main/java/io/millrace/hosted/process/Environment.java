@@ -1,0 +1,74 @@
+package io.millrace.hosted.process;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A program's own copy of the JVM's global settings. Any of the program's threads may read and replace the fields. */
+public final class Environment {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Environment.class);
+
+    /** The JDK and Kafka's clients read these from the real system properties, which belong to the node. */
+    private static final List<String> NODE_WIDE_PREFIXES = List.of(
+            "java.", "javax.", "jdk.", "sun.", "com.sun.", "user.", "file.", "http.", "https.", "org.apache.kafka.");
+
+    public volatile Properties properties = (Properties) System.getProperties().clone();
+    public volatile InputStream in = new IdleInput();
+    public volatile PrintStream out = System.out;
+    public volatile PrintStream err = System.err;
+    public volatile Thread.UncaughtExceptionHandler uncaughtExceptionHandler;
+
+    private final String job;
+
+    Environment(String job, Map<String, String> systemProperties) {
+        this.job = job;
+        // Spring Boot would otherwise try to reconfigure the node's logging.
+        properties.put("org.springframework.boot.logging.LoggingSystem", "none");
+        properties.putAll(systemProperties);
+    }
+
+    /** Returns whether a system property has its usual effect only if it is set for the whole JVM. */
+    public static boolean isNodeWide(String key) {
+        return !key.matches("https?\\.(?!.*[pP]roxy).*")
+                && NODE_WIDE_PREFIXES.stream().anyMatch(key::startsWith);
+    }
+
+    public String setProperty(String key, String value) {
+        if (isNodeWide(key) && !value.equals(System.getProperty(key))) {
+            LOG.warn(
+                    "job {} sets the system property {}, which only its own code sees; to set it for the JDK, add it"
+                            + " to MILLRACE_OPTS",
+                    job,
+                    key);
+        }
+        return (String) properties.setProperty(key, value);
+    }
+
+    /** A terminal at which nobody types, so that a program that waits for Enter keeps running. */
+    private static final class IdleInput extends InputStream {
+
+        @Override
+        public int read() throws IOException {
+            try {
+                new CountDownLatch(1).await();
+                return -1;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException();
+            }
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            return length == 0 ? 0 : read();
+        }
+    }
+}

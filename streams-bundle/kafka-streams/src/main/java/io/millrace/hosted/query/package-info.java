@@ -1,0 +1,2 @@
+/** Interactive queries of state stores, on either engine. */
+package io.millrace.hosted.query;
