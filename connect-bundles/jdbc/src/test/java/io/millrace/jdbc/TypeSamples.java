@@ -37,8 +37,8 @@ final class TypeSamples {
         of("smallint", "7", "-32768", "32767");
         of("integer", "7", "-2147483648", "2147483647");
         of("bigint", "7", "-9223372036854775808", "9223372036854775807");
-        of("real", "1.5", "NaN", "Infinity", "-Infinity", "1e-45", "3.4028235e38", "0.1");
-        of("double precision", "1.5", "NaN", "Infinity", "-Infinity", "5e-324", "1.7976931348623157e308", "0.1");
+        of("real", "1.5", "NaN", "Infinity", "-Infinity", "1e-45", "3.4028235e38", "0.1", "-0");
+        of("double precision", "1.5", "NaN", "Infinity", "-Infinity", "5e-324", "1.7976931348623157e308", "0.1", "-0");
         of("numeric", "12.50", "NaN", "Infinity", "-Infinity", "0.000000000000000000000000000000000001", "-1e60", "0", "100", "5.000");
         of("numeric(10,2)", "12.50", "NaN", "-99999999.99", "0");
         of("numeric(5,0)", "42", "-99999");
@@ -75,7 +75,7 @@ final class TypeSamples {
         of("jsonb", "{\"a\": [1, 2.50]}", "null", "\"x\"", "12345678901234567890.10", "[]");
         of("jsonpath", "$.a[*] ? (@ > 1)");
         of("xml", "<a b=\"c\">d</a>", "x &amp; y");
-        of("point", "(1,2.5)", "(0.1,1e-300)");
+        of("point", "(1,2.5)", "(0.1,1e-300)", "(NaN,-0)", "(-0,Infinity)");
         of("lseg", "[(1,2),(3,4)]");
         of("path", "((1,2),(3,4))", "[(1,2),(3,4)]");
         of("box", "(3,4),(1,2)");
@@ -155,6 +155,8 @@ final class TypeSamples {
         of("integer[][]", "{{1,2},{3,NULL}}", "[2:3]={1,2}", "{{{1}}}", "{}", "{1}");
         of("text[][]", "{{a,\"b c\"},{NULL,\"NULL\"}}", "{\"\"}");
         of("numeric(10,2)[]", "{1.50,NULL,NaN}");
+        of("float(10)[]", "{0,-0,NULL,1.5}");
+        of("float(40)[]", "{-0,0}", "{NaN,-0}");
         of("character(2)[]", "{DE,FR}");
         of("bit(3)[]", "{101,001}");
         of("timestamp(0) without time zone[]", "{\"2026-03-01 10:11:12\",infinity}");

@@ -105,14 +105,31 @@ final class ColumnHeaders {
                 // Connect's JSON converter writes them as texts and reads these as 0.
                 case Double number when !Double.isFinite(number) -> append(header, column, number.toString());
                 case Float number when !Float.isFinite(number) -> append(header, column, number.toString());
+                // It also reads -0.0 as 0.
+                case Number number when isNegativeZero(number) -> append(header, column, "-0");
+                case List<?> list -> {
+                    for (int i = 0; i < list.size(); i++) {
+                        if (isNegativeZero(list.get(i))) {
+                            append(header, column.name() + "[" + i + "]", "-0");
+                        }
+                    }
+                }
                 case null, default -> { }
             }
         }
         return header.toString();
     }
 
+    private static boolean isNegativeZero(Object value) {
+        return value instanceof Double wide ? wide.equals(-0d) : value instanceof Float narrow && narrow.equals(-0f);
+    }
+
     private static void append(StringBuilder header, Field column, String what) {
-        header.append(header.isEmpty() ? "" : "&").append(URLEncoder.encode(column.name(), StandardCharsets.UTF_8)).append('=')
+        append(header, column.name(), what);
+    }
+
+    private static void append(StringBuilder header, String name, String what) {
+        header.append(header.isEmpty() ? "" : "&").append(URLEncoder.encode(name, StandardCharsets.UTF_8)).append('=')
                 .append(URLEncoder.encode(what, StandardCharsets.UTF_8));
     }
 }

@@ -107,6 +107,8 @@ public final class RowConverter {
             if (read instanceof Exact exact) {
                 append(values, columns.get(i).name(), exact.text());
                 read = exact.nearest();
+            } else {
+                noteNegativeZeros(values, columns.get(i).name(), read);
             }
             if (read == null && !columns.get(i).schema().isOptional()) {
                 return relaxed.computeIfAbsent(i, this::withOptional).read(row);
@@ -122,6 +124,23 @@ public final class RowConverter {
             headers.addString(VALUES, values.toString());
         }
         return new Converted(key == null ? null : extractKey(struct), struct, headers, bytes + values.length());
+    }
+
+    /** Connect's JSON converter reads -0.0 as 0. */
+    private static void noteNegativeZeros(StringBuilder header, String column, Object value) {
+        if (isNegativeZero(value)) {
+            append(header, column, "-0");
+        } else if (value instanceof List<?> list) {
+            for (int i = 0; i < list.size(); i++) {
+                if (isNegativeZero(list.get(i))) {
+                    append(header, column + "[" + i + "]", "-0");
+                }
+            }
+        }
+    }
+
+    private static boolean isNegativeZero(Object value) {
+        return value instanceof Double wide ? wide.equals(-0d) : value instanceof Float narrow && narrow.equals(-0f);
     }
 
     /** A MySQL zero date reads as null even in a NOT NULL column. Only such records get an optional field. */

@@ -14,6 +14,7 @@ final class Literal {
 
     private static final int SHOWN = 200;
     private static final int HAS_SRID = 0x2000_0000;
+    private static final int POINT_BYTES = 21;
 
     private Literal() {}
 
@@ -26,9 +27,23 @@ final class Literal {
             case "json", "jsonb" -> value instanceof String text ? text : Json.write(value);
             // A single bit comes as a boolean.
             case "\"bit\"", "bit varying" -> value instanceof Boolean flag ? flag ? "1" : "0" : plain(value);
-            case "point" -> Fields.of(value, "x") == null ? plain(value) : "(" + Fields.of(value, "x") + "," + Fields.of(value, "y") + ")";
+            case "point" -> Fields.of(value, "x") == null ? plain(value) : point(value);
             default -> extension(value, ColumnArray.unqualified(type));
         };
+    }
+
+    /** Connect's JSON converter reads NaN, the infinities and -0.0 as 0. The point's WKB still has them. */
+    private static String point(Object value) {
+        byte[] wkb = Fields.of(value, "wkb") == null ? new byte[0] : Bytes.of(Fields.of(value, "wkb"));
+        return "(" + coordinate(Fields.of(value, "x"), wkb, 5) + "," + coordinate(Fields.of(value, "y"), wkb, 13) + ")";
+    }
+
+    private static Object coordinate(Object read, byte[] wkb, int at) {
+        if (wkb.length != POINT_BYTES || !(read instanceof Double number) || number != 0) {
+            return read;
+        }
+        double stored = ByteBuffer.wrap(wkb).order(wkb[0] == 0 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN).getDouble(at);
+        return stored == 0 || !Double.isFinite(stored) ? (Object) stored : read;
     }
 
     /** Types of extensions have the name of the schema that they were installed in before theirs, unless it is on the search path. */

@@ -3,6 +3,7 @@ package io.millrace.jdbc.type;
 import java.math.BigDecimal;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,9 +62,29 @@ public final class RecordFields {
         }
         Header exact = headers.lastWithName(VALUES);
         if (exact != null) {
-            pairs(String.valueOf(exact.value())).forEach(fields::replace);
+            restore(fields, pairs(String.valueOf(exact.value())));
         }
         return fields;
+    }
+
+    /** A negative zero stays a number, so that it does not change the type of a new column. In a list it is named {@code column[index]}. */
+    private static void restore(Map<String, Object> fields, Map<String, String> texts) {
+        fields.replaceAll((name, value) -> {
+            String text = texts.get(name);
+            if (text != null) {
+                return text.equals("-0") ? negativeZero(value) : text;
+            }
+            if (value instanceof List<?> list) {
+                List<Object> restored = new ArrayList<>(list.size());
+                list.forEach(element -> restored.add("-0".equals(texts.get(name + "[" + restored.size() + "]")) ? negativeZero(element) : element));
+                return restored;
+            }
+            return value;
+        });
+    }
+
+    private static Object negativeZero(Object zero) {
+        return zero instanceof Float ? (Object) (-0f) : zero instanceof Double ? (Object) (-0d) : zero;
     }
 
     private static boolean hasNames(Map<?, ?> map) {

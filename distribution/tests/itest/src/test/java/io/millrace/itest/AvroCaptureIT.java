@@ -42,16 +42,9 @@ class AvroCaptureIT {
 
             List<String> avro = rows(shop, "avro");
             assertThat(avro).as(node.output()).hasSize(ROWS).first().asString().contains(",NaN,-0,", "(NaN,-0)");
-            assertThat(withoutWhatJsonLoses(avro)).isEqualTo(withoutWhatJsonLoses(rows(shop, "json")));
+            assertThat(avro).isEqualTo(rows(shop, "json"));
             assertThat(node.get("/subjects").toString()).contains("avro.public.every-key", "avro.public.every-value");
         }
-    }
-
-    /** JSON loses the sign of a zero, and a NaN inside a point. */
-    private static List<String> withoutWhatJsonLoses(List<String> rows) {
-        return rows.stream()
-                .map(row -> row.replace(",NaN,-0,", ",NaN,0,").replace("(NaN,-0)", "(0,0)"))
-                .toList();
     }
 
     private static void createTable(CopiedDatabase shop) {
