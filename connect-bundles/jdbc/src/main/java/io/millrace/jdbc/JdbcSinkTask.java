@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongBiFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -19,10 +20,11 @@ public final class JdbcSinkTask extends SinkTask {
     private SinkPipeline writing;
     private DriverPlugins drivers = DriverPlugins.NONE;
     private ToIntFunction<String> partitionCounts = this::assignedPartitions;
+    private ToLongBiFunction<String, Integer> endOffsets = (_, _) -> Long.MAX_VALUE;
 
     @Override
     public void start(Map<String, String> properties) {
-        writing = new SinkPipeline(properties, context, TopicIds::id, drivers, partitionCounts);
+        writing = new SinkPipeline(properties, context, TopicIds::id, endOffsets, drivers, partitionCounts);
     }
 
     @Override
@@ -67,6 +69,11 @@ public final class JdbcSinkTask extends SinkTask {
     /** Millrace looks for this by its name, and calls it before the start. */
     public void usePartitionCounts(ToIntFunction<String> counts) {
         partitionCounts = counts;
+    }
+
+    /** Called by Millrace before the start. */
+    public void useEndOffsets(ToLongBiFunction<String, Integer> ends) {
+        endOffsets = ends;
     }
 
     /** The best that another runtime can tell. */

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -70,6 +71,7 @@ class OtherTargetsTest {
     private final List<JdbcSinkTask> tasks = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private long offset;
+    private long endOffset = Long.MAX_VALUE;
 
     OtherTargetsTest(String address) {
         this.address = address;
@@ -181,6 +183,35 @@ class OtherTargetsTest {
     }
 
     @Test
+    void newRecordsWithTheOffsetsOfWrittenOnesStopTheTask() throws SQLException {
+        List<SinkRecord> written = List.of(timed(0, 2_000, "a"), timed(1, 1_000, "b"));
+        task("name", "same", "auto.create", "true").put(written);
+        task("name", "same").put(written);
+        assertThatThrownBy(() -> task("name", "same").put(List.of(written.getFirst(), timed(1, 2_001, "new"))))
+                .hasMessageContainingAll(
+                        "orders-0 up to offset 1", "offset 1 is newer", "PATCH /connectors/same/offsets");
+        endOffset = 1;
+        assertThatThrownBy(() -> task("name", "same").put(List.of(timed(0, 500, "new"))))
+                .hasMessageContaining("the partition ends before offset 1");
+        assertThat(rows("SELECT name FROM orders ORDER BY name")).containsExactly("a", "b");
+    }
+
+    @Test
+    void offsetsThatWereStoredWithoutATimestampStillApply() throws SQLException {
+        List<SinkRecord> records = List.of(timed(0, 1_000, "a"), timed(1, 3_000, "b"), timed(2, 2_000, "c"));
+        task("name", "same", "auto.create", "true").put(records.subList(0, 2));
+        execute("UPDATE millrace_offsets SET task = 'of-an-earlier-release'");
+        task("name", "same").put(records);
+        task("name", "same").put(records);
+        assertThat(rows("SELECT name FROM orders ORDER BY name")).containsExactly("a", "b", "c");
+    }
+
+    private static SinkRecord timed(long offset, long timestamp, String name) {
+        return new SinkRecord(
+                "orders", 0, null, null, null, fields("name", name), offset, timestamp, TimestampType.CREATE_TIME);
+    }
+
+    @Test
     void largeBatchesAreVisibleAfterACommit() throws SQLException {
         JdbcSinkTask task = task("auto.create", "true");
         for (int batch = 0; batch < 9; batch++) {
@@ -289,6 +320,7 @@ class OtherTargetsTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {SinkTaskContext.class},
                 (_, method, _) -> method.getName().equals("errantRecordReporter") ? reporter : null));
+        task.useEndOffsets((_, _) -> endOffset);
         task.start(properties);
         tasks.add(task);
         return task;

@@ -10,9 +10,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,16 +25,22 @@ import org.slf4j.LoggerFactory;
 /**
  * A connector's offset for each partition, stored in a table of the target database. A batch's rows and its offsets are
  * committed together, so redelivered records are written only once. A partition belongs to the task that claimed it
- * last. This fences a zombie task: it no longer finds its id in the row and rolls back. Not thread-safe.
+ * last. This fences a zombie task: it no longer finds its id in the row and rolls back.
+ *
+ * <p>After a restore of the broker, new records reuse offsets that the database has. So a record is only skipped if its
+ * partition still reaches the stored offset, and if it is not newer than all written records. Their highest timestamp
+ * follows the id in the column {@code task}, which lets existing tables stay as they are. Not thread-safe.
  */
 final class SinkOffsetStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SinkOffsetStore.class);
     private static final List<String> KEY = List.of("connector", "topic_id", "kafka_partition");
+    private static final Pattern TASK = Pattern.compile("\\S+ (-?\\d{1,18})");
 
     private final String connector;
     private final String taskId = UUID.randomUUID().toString();
     private final UnaryOperator<String> topicIds;
+    private final ToLongBiFunction<String, Integer> endOffsets;
     private final OffsetsTable table;
     private final Map<TopicPartition, ClaimedPartition> claimed = new HashMap<>();
 
@@ -38,18 +49,32 @@ final class SinkOffsetStore {
 
         private final String topicId;
         private long next;
+        /** Whether {@link #latest} covers the records that were written before the claim. */
+        private final boolean knowsLatest;
+        /** The highest timestamp of the records that are written or about to be. Read by the writing thread. */
+        private volatile long latest;
 
-        ClaimedPartition(String topicId, long next) {
+        ClaimedPartition(String topicId, long next, OptionalLong latest) {
             this.topicId = topicId;
             this.next = next;
+            this.knowsLatest = latest.isPresent();
+            this.latest = latest.orElse(Long.MIN_VALUE);
         }
     }
 
-    /** @param topicIds maps a topic name to an id that changes when the topic is recreated */
-    SinkOffsetStore(String connector, OffsetsTable table, UnaryOperator<String> topicIds) {
+    /**
+     * @param topicIds maps a topic name to an id that changes when the topic is recreated
+     * @param endOffsets by topic and partition
+     */
+    SinkOffsetStore(
+            String connector,
+            OffsetsTable table,
+            UnaryOperator<String> topicIds,
+            ToLongBiFunction<String, Integer> endOffsets) {
         this.connector = connector;
         this.table = table;
         this.topicIds = topicIds;
+        this.endOffsets = endOffsets;
     }
 
     /** Returns the table's definition: the PostgreSQL type of each column. */
@@ -85,11 +110,16 @@ final class SinkOffsetStore {
      */
     record Unwritten(Collection<SinkRecord> records, Map<TopicPartition, Long> nextOffsets) {}
 
-    /** Filters out the records that the database already has. */
+    /**
+     * Filters out the records that the database already has.
+     *
+     * @throws ConnectException if a partition no longer has the records that were written from it
+     */
     Unwritten unwritten(Session session, Collection<SinkRecord> records) throws SQLException {
         List<SinkRecord> remaining = null;
         Map<TopicPartition, Long> nextOffsets = new HashMap<>();
         TopicPartition partition = null;
+        ClaimedPartition state = null;
         long next = 0;
         int index = 0;
         for (SinkRecord record : records) {
@@ -101,9 +131,18 @@ final class SinkOffsetStore {
                 }
                 partition = new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
                 Long reached = nextOffsets.get(partition);
-                next = reached == null ? next(session, partition, record.originalKafkaOffset()) : reached;
+                state = reached == null
+                        ? state(session, partition, record.originalKafkaOffset())
+                        : claimed.get(partition);
+                next = reached == null ? state.next : reached;
             }
             long offset = record.originalKafkaOffset();
+            if (record.timestamp() != null && record.timestamp() > state.latest) {
+                if (offset < state.next && state.knowsLatest) {
+                    throw diverged(partition, state, "the record at offset " + offset + " is newer than all of them");
+                }
+                state.latest = record.timestamp();
+            }
             if (offset >= next) {
                 next = offset + 1;
                 if (remaining != null) {
@@ -120,12 +159,11 @@ final class SinkOffsetStore {
         return new Unwritten(remaining == null ? records : remaining, nextOffsets);
     }
 
-    private long next(Session session, TopicPartition partition, long offset) throws SQLException {
+    private ClaimedPartition state(Session session, TopicPartition partition, long offset) throws SQLException {
         ClaimedPartition state = claimed.get(partition);
-        // An offset below the next one means either a redelivered record or a recreated topic.
+        // An offset below the next one means a redelivered record, a recreated topic or a truncated log.
         if (state == null || offset < state.next && !state.topicId.equals(topicIds.apply(partition.topic()))) {
-            String topicId = topicIds.apply(partition.topic());
-            state = new ClaimedPartition(topicId, claim(session.connection(), partition, topicId));
+            state = claim(session.connection(), partition, topicIds.apply(partition.topic()));
             claimed.put(partition, state);
             if (offset < state.next) {
                 LOG.info(
@@ -137,19 +175,25 @@ final class SinkOffsetStore {
                         offset);
             }
         }
-        return state.next;
+        long end =
+                offset < state.next ? endOffsets.applyAsLong(partition.topic(), partition.partition()) : Long.MAX_VALUE;
+        if (end < state.next) {
+            throw diverged(partition, state, "the partition ends before offset " + end);
+        }
+        return state;
     }
 
-    /** Claims the partition's row, waiting for another task's open transaction on it. Returns the next offset. */
-    private long claim(Connection connection, TopicPartition partition, String topicId) throws SQLException {
-        if (executeUpdate(
-                        connection,
-                        "UPDATE " + table.name() + " SET " + table.column("task") + " = ? WHERE " + table.key(),
-                        taskId,
-                        connector,
-                        topicId,
-                        partition.partition())
-                == 0) {
+    private ConnectException diverged(TopicPartition partition, ClaimedPartition state, String evidence) {
+        return new ConnectException("the database has the records of " + partition + " up to offset " + (state.next - 1)
+                + ", but " + evidence + ", as after a restore from a backup; stop the connector, and set the offset of"
+                + " the first record that the database lacks with PATCH /connectors/" + connector + "/offsets");
+    }
+
+    /** Claims the partition's row, waiting for another task's open transaction on it. */
+    private ClaimedPartition claim(Connection connection, TopicPartition partition, String topicId)
+            throws SQLException {
+        // This update only locks the row.
+        if (set(connection, partition, topicId, "topic", partition.topic()) == 0) {
             executeUpdate(
                     connection,
                     "INSERT INTO " + table.name() + " ("
@@ -162,15 +206,33 @@ final class SinkOffsetStore {
                     partition.topic(),
                     0L);
         }
+        long next;
+        OptionalLong latest;
         try (PreparedStatement query = connection.prepareStatement(
-                "SELECT " + table.column("next_offset") + " FROM " + table.name() + " WHERE " + table.key())) {
+                "SELECT " + table.columns("next_offset", "task") + " FROM " + table.name() + " WHERE " + table.key())) {
             bind(query, connector, topicId, partition.partition());
             try (ResultSet row = query.executeQuery()) {
-                long next = row.next() ? row.getLong(1) : 0;
-                connection.commit();
-                return next;
+                if (!row.next()) {
+                    throw new SQLException("the offsets of partition " + partition + " were reset");
+                }
+                next = row.getLong(1);
+                Matcher task = TASK.matcher(String.valueOf(row.getString(2)));
+                latest = task.matches() ? OptionalLong.of(Long.parseLong(task.group(1))) : OptionalLong.empty();
             }
         }
+        set(connection, partition, topicId, "task", task(latest.orElse(Long.MIN_VALUE)));
+        connection.commit();
+        return new ClaimedPartition(topicId, next, latest);
+    }
+
+    private int set(Connection connection, TopicPartition partition, String topicId, String column, String value)
+            throws SQLException {
+        String update = "UPDATE " + table.name() + " SET " + table.column(column) + " = ? WHERE " + table.key();
+        return executeUpdate(connection, update, value, connector, topicId, partition.partition());
+    }
+
+    private String task(long latest) {
+        return latest == Long.MIN_VALUE ? taskId : taskId + " " + latest;
     }
 
     /**
@@ -179,8 +241,8 @@ final class SinkOffsetStore {
      * @throws SQLException if another task has claimed a partition
      */
     void store(Connection connection, Map<TopicPartition, Long> nextOffsets) throws SQLException {
-        String sql = "UPDATE " + table.name() + " SET " + table.column("next_offset") + " = ? WHERE " + table.key()
-                + " AND " + table.column("task") + " = ?";
+        String sql = "UPDATE " + table.name() + " SET " + table.column("next_offset") + " = ?, " + table.column("task")
+                + " = ? WHERE " + table.key() + " AND " + table.column("task") + " LIKE ?";
         try (PreparedStatement update = connection.prepareStatement(sql)) {
             for (Map.Entry<TopicPartition, Long> entry : nextOffsets.entrySet()) {
                 TopicPartition partition = entry.getKey();
@@ -189,10 +251,11 @@ final class SinkOffsetStore {
                     bind(
                             update,
                             entry.getValue(),
+                            task(state == null ? Long.MIN_VALUE : state.latest),
                             connector,
                             state == null ? "" : state.topicId,
                             partition.partition(),
-                            taskId);
+                            taskId + "%");
                     if (update.executeUpdate() == 0) {
                         throw new SQLException("partition " + partition + " was claimed by another task of connector "
                                 + connector + ", or its offsets were reset; " + "the batch was not written");

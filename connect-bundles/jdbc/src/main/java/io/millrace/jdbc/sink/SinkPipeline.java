@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -45,6 +46,7 @@ public final class SinkPipeline {
     private final String connector;
     private final SinkTaskContext context;
     private final UnaryOperator<String> topicIds;
+    private final ToLongBiFunction<String, Integer> endOffsets;
     private final DriverPlugins drivers;
     private final Truncations truncations;
     private final RunWriter writer;
@@ -73,6 +75,7 @@ public final class SinkPipeline {
             Map<String, String> properties,
             SinkTaskContext context,
             UnaryOperator<String> topicIds,
+            ToLongBiFunction<String, Integer> endOffsets,
             DriverPlugins drivers,
             ToIntFunction<String> partitionCounts) {
         this.config = new SinkConfig(properties);
@@ -81,6 +84,7 @@ public final class SinkPipeline {
         this.connector = properties.getOrDefault("name", "");
         this.context = context;
         this.topicIds = topicIds;
+        this.endOffsets = endOffsets;
         this.writer = new RunWriter(config.getInt("batch.size"), properties.containsKey("batch.size"));
         this.transactions = new TransactionExecutor("jdbc-sink-" + connector);
     }
@@ -343,7 +347,7 @@ public final class SinkPipeline {
             return null;
         }
         try {
-            return new SinkOffsetStore(connector, OffsetsTable.open(connection, dialect, config), topicIds);
+            return new SinkOffsetStore(connector, OffsetsTable.open(connection, dialect, config), topicIds, endOffsets);
         } catch (ConnectException e) {
             if (config.requiresExactlyOnce()) {
                 throw e;

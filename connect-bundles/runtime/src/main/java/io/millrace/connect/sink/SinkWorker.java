@@ -73,6 +73,7 @@ public final class SinkWorker implements WorkerTask {
                 hooks = new TaskHooks(setup, task);
                 hooks.offerPlugins();
                 hooks.offerPartitionCounts(topic -> consumer.partitionsFor(topic).size());
+                hooks.offerEndOffsets((topic, number) -> consumer.endOffsets(Set.of(new TopicPartition(topic, number))).values().iterator().next());
                 task.initialize(context);
                 task.start(setup.settings());
                 SinkGroup.join(consumer, setup.config(), assignment);

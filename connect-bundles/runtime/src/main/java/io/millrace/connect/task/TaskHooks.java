@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongBiFunction;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
  *       handed over when the plugin is updated.
  *   <li>{@code void usePartitionCounts(ToIntFunction<String>)}, before a sink's start: the function returns a topic's
  *       partition count, on the task's thread only.
+ *   <li>{@code void useEndOffsets(ToLongBiFunction<String, Integer>)}, before a sink's start: the function asks the
+ *       broker for the end offset of a topic's partition, on the task's thread only.
  * </ul>
  *
  * <p>For use by the task's thread.
@@ -55,6 +58,10 @@ public final class TaskHooks {
 
     public void offerPartitionCounts(ToIntFunction<String> counts) {
         call(method("usePartitionCounts", ToIntFunction.class), counts);
+    }
+
+    public void offerEndOffsets(ToLongBiFunction<String, Integer> ends) {
+        call(method("useEndOffsets", ToLongBiFunction.class), ends);
     }
 
     /** Copies the task's warnings into its status and logs the new ones, at most once a second. */
