@@ -153,25 +153,29 @@ final class RunningCopy implements HealthCheck {
                                 ? "starting"
                                 : switch (current.phase()) {
                                     case COPYING ->
-                                        current.isSettled()
+                                        current.status().isSettled()
                                                 ? "streaming"
-                                                : current.tables().isEmpty() ? "starting" : "snapshot";
+                                                : current.status().tables().isEmpty() ? "starting" : "snapshot";
                                     case CUTTING_OVER -> "cutting_over";
                                     case FINISHED -> "finished";
                                 });
-        status.put("healthy", problems.isEmpty() && (current == null || current.incompleteTables() == 0));
+        status.put(
+                "healthy",
+                problems.isEmpty() && (current == null || current.status().incompleteTables() == 0));
         status.put(
                 "lag_seconds",
-                current == null || !taskErrors.isEmpty() ? null : current.lag().toSeconds());
+                current == null || !taskErrors.isEmpty()
+                        ? null
+                        : current.status().lag().toSeconds());
         status.put("problems", problems);
-        status.put("tables", current == null ? List.of() : current.tables());
+        status.put("tables", current == null ? List.of() : current.status().tables());
         status.put("operation", operation);
         return status;
     }
 
     private List<String> problems(Applier current) {
         if (current != null) {
-            return current.problems();
+            return current.status().problems();
         }
         return taskErrors.isEmpty() && System.nanoTime() - startedNanos > START_TIMEOUT.toNanos()
                 ? List.of("the copy has not started within " + START_TIMEOUT.toSeconds()
@@ -184,8 +188,8 @@ final class RunningCopy implements HealthCheck {
     public List<Finding> findings() {
         Applier current = applier;
         List<String> problems = new ArrayList<>(problems(current));
-        if (current != null && current.incompleteTables() > 0) {
-            problems.add(current.incompleteTables()
+        if (current != null && current.status().incompleteTables() > 0) {
+            problems.add(current.status().incompleteTables()
                     + " table(s) failed or have rejected rows; see millrace copy status " + name);
         }
         return problems.stream()

@@ -7,22 +7,17 @@ import io.millrace.cdc.copy.log.Change;
 import io.millrace.cdc.copy.log.Frame;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +38,7 @@ public final class Applier implements AutoCloseable {
     /** The interval at which progress is saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LATE_WRITES_TIMEOUT = Duration.ofSeconds(20);
-
-    /** @param settled whether no job is running or needed */
-    record View(List<TableStatus> tables, boolean settled, String attachError) {}
 
     private final CopySettings settings;
     private final Connections connections;
@@ -60,20 +51,15 @@ public final class Applier implements AutoCloseable {
     private final SchemaWatch watch;
     private final Thread watchThread;
     private final Scheduler scheduler;
+    private final CopyStatus status;
+    private final LateWrites lateWrites = new LateWrites();
     private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Barrier> requestedBarrier = new AtomicReference<>();
 
     // Written by the applier's thread, read by all.
     private volatile Phase phase;
     private volatile Cursor committed;
-    private volatile View view = new View(List.of(), false, null);
-    private volatile long progressNanos = System.nanoTime();
     private volatile boolean closed;
-    private final Set<String> writtenAfterStop = ConcurrentHashMap.newKeySet();
-    private volatile long reachedAfterStop;
-
-    /** The gaps in the topic since all tables last received changes. */
-    private volatile int gaps;
 
     private Cursor cursor;
     private Cursor saved;
@@ -105,11 +91,12 @@ public final class Applier implements AutoCloseable {
         rewind();
         scheduler = new Scheduler(settings, tables, new TableJobs(settings, owner, connections, () -> committed));
         watch = new SchemaWatch(settings, target.engine(), connections);
+        status = new CopyStatus(watch, () -> phase == Phase.COPYING, () -> committed.reached());
         watchThread = Thread.ofPlatform().name("copy-schema-watch").daemon().unstarted(watch);
         if (phase == Phase.COPYING) {
             watchThread.start();
         } else {
-            reachedAfterStop = cursor.reached();
+            lateWrites.reach(cursor.reached());
             publish();
         }
     }
@@ -120,7 +107,7 @@ public final class Applier implements AutoCloseable {
             Thread.sleep(100);
             return;
         } else if (phase == Phase.CUTTING_OVER) {
-            noteLateWrites(topic.next());
+            lateWrites.note(topic.next(), tables);
             return;
         }
         if (!uncommitted && barrier == null) {
@@ -133,7 +120,7 @@ public final class Applier implements AutoCloseable {
         }
         Frame frame = topic.next();
         if (frame != null) {
-            progressNanos = System.nanoTime();
+            status.progressed();
             apply(frame);
         }
         if (phase == Phase.COPYING
@@ -143,31 +130,19 @@ public final class Applier implements AutoCloseable {
         }
     }
 
-    private void noteLateWrites(Frame frame) {
-        if (frame != null) {
-            for (Change change : frame.changes()) {
-                TableCopy table = tables.get(change.table());
-                if (table != null && table.lacks(change)) {
-                    writtenAfterStop.add(table.name().toString());
-                }
-            }
-            reachedAfterStop = frame.reached();
-        }
-    }
-
     /** Returns the tables that the source changed between the stop for a cutover and the position. */
     List<String> writtenAfterStop(long position) throws SQLException, InterruptedException {
         long start = System.nanoTime();
-        await(() -> reachedAfterStop >= position || System.nanoTime() - start > LATE_WRITES_TIMEOUT.toNanos());
-        return writtenAfterStop.stream().sorted().toList();
+        await(() -> lateWrites.hasReached(position) || System.nanoTime() - start > LATE_WRITES_TIMEOUT.toNanos());
+        return lateWrites.tables();
     }
 
     private void apply(Frame frame) throws SQLException, InterruptedException {
         Cursor before = cursor.before(frame);
         if (before.generation() != cursor.generation()) {
             restart(before);
-        } else if (view.settled()) {
-            gaps = 0;
+        } else {
+            status.continued();
         }
         for (Change change : frame.changes()) {
             if (change.position() >= barrierPosition) {
@@ -206,7 +181,7 @@ public final class Applier implements AutoCloseable {
                             ? "the topic no longer has changes that the target needs"
                             : "the source's log could not be resumed");
         }
-        gaps = cursor.generation() > 0 && next.epoch() == cursor.epoch() ? gaps + 1 : 0;
+        status.restarted(cursor.generation() > 0 && next.epoch() == cursor.epoch());
         cursor = next;
         for (TableCopy table : tables.values()) {
             table.plannedAt = 0;
@@ -224,7 +199,7 @@ public final class Applier implements AutoCloseable {
     private void flush() throws SQLException {
         for (TableCopy table : pending) {
             table.flush();
-            progressNanos = System.nanoTime();
+            status.progressed();
         }
         pending.clear();
         pendingBytes = 0;
@@ -302,17 +277,7 @@ public final class Applier implements AutoCloseable {
     }
 
     private void publish() {
-        SchemaWatch.Catalog catalog = watch.catalog();
-        List<TableStatus> statuses = tables.values().stream()
-                .map(table -> table.status(
-                        cursor.generation(),
-                        catalog == null ? 0 : catalog.estimatedRows().getOrDefault(table.id, 0L)))
-                .sorted(Comparator.comparing(status -> status.name().toString()))
-                .toList();
-        view = new View(
-                statuses,
-                scheduler.isAttached() && statuses.stream().allMatch(TableStatus::isSettled),
-                scheduler.attachError());
+        status.publish(tables.values(), cursor.generation(), scheduler);
     }
 
     private void hold() throws SQLException, InterruptedException {
@@ -338,7 +303,7 @@ public final class Applier implements AutoCloseable {
             store.save(new StateStore.State(Phase.CUTTING_OVER, cursor));
             target.commit();
             topic.seek(cursor.offset());
-            reachedAfterStop = cursor.reached();
+            lateWrites.reach(cursor.reached());
             phase = Phase.CUTTING_OVER;
         }
         barrier = null;
@@ -390,8 +355,8 @@ public final class Applier implements AutoCloseable {
         phase = Phase.FINISHED;
     }
 
-    View view() {
-        return view;
+    public CopyStatus status() {
+        return status;
     }
 
     CopySettings settings() {
@@ -404,62 +369,6 @@ public final class Applier implements AutoCloseable {
 
     public Phase phase() {
         return phase;
-    }
-
-    /** Whether every table has its snapshot and its current schema, or has failed. */
-    public boolean isSettled() {
-        return view.settled();
-    }
-
-    public Duration lag() {
-        return phase == Phase.COPYING ? watch.lag(committed.reached()) : Duration.ZERO;
-    }
-
-    public List<Map<String, Object>> tables() {
-        return view.tables().stream()
-                .map(table -> table.toJson(phase != Phase.COPYING))
-                .toList();
-    }
-
-    /** Returns the problems that affect the copy as a whole. */
-    public List<String> problems() {
-        boolean stalled =
-                lag().compareTo(STALL_TIMEOUT) > 0 && System.nanoTime() - progressNanos > STALL_TIMEOUT.toNanos();
-        return phase != Phase.COPYING
-                ? List.of()
-                : Stream.of(
-                                watch.error(),
-                                view.attachError(),
-                                stalledSnapshots(),
-                                gaps > 1
-                                        ? "the topic repeatedly deleted changes before they were applied; raise the"
-                                                + " topic's retention.ms above the duration of the longest snapshot"
-                                        : null,
-                                stalled
-                                        ? "no progress for " + lag().toSeconds()
-                                                + " s although the source has changed; check both servers for locks"
-                                                + " and long transactions"
-                                        : null)
-                        .filter(Objects::nonNull)
-                        .toList();
-    }
-
-    private String stalledSnapshots() {
-        String names = view.tables().stream()
-                .filter(status -> status.table().isStalled(System.nanoTime(), STALL_TIMEOUT))
-                .map(status -> status.name().toString())
-                .collect(Collectors.joining(", "));
-        return names.isEmpty()
-                ? null
-                : "the snapshot of " + names + " has copied no rows for " + STALL_TIMEOUT.toSeconds()
-                        + " s; check both servers for locks and long transactions";
-    }
-
-    /** Returns the number of tables that have failed or have rejected rows. */
-    public long incompleteTables() {
-        return phase != Phase.COPYING
-                ? 0
-                : view.tables().stream().filter(table -> table.error() != null).count();
     }
 
     @Override

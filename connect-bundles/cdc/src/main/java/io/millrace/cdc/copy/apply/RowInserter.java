@@ -36,7 +36,7 @@ final class RowInserter {
 
     private void insert(List<byte[]> lines, long limit) throws SQLException {
         try {
-            target.sql().atomically(() -> target.insert(table, lines));
+            target.sql().atomically(() -> target.rows(table).insert(lines));
         } catch (SQLException e) {
             if (!Sql.isRowError(e) || rejections.count() >= limit) {
                 throw e;

@@ -2,6 +2,7 @@ package io.millrace.cdc.copy.apply;
 
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.database.TargetRows;
 import io.millrace.cdc.copy.log.Change;
 import io.millrace.cdc.copy.plan.CopyText;
 import io.millrace.cdc.copy.plan.InvalidValueException;
@@ -39,6 +40,7 @@ final class TableBatch {
 
     private final Target target;
     private final TargetTable table;
+    private final TargetRows rows;
     private final RowMapper mapper;
     private final Rejections rejections;
     private final boolean updates;
@@ -51,9 +53,10 @@ final class TableBatch {
     TableBatch(Target target, TargetTable table, RowMapper mapper, Rejections rejections) {
         this.target = target;
         this.table = table;
+        this.rows = target.rows(table);
         this.mapper = mapper;
         this.rejections = rejections;
-        this.updates = target.canUpdate(table);
+        this.updates = rows.canUpdate();
         this.columns = table.writtenColumns();
     }
 
@@ -148,7 +151,7 @@ final class TableBatch {
 
     private boolean fetch(String[] row, BitSet omitted, List<String> key) throws SQLException {
         List<String[]> found = new ArrayList<>();
-        target.sql().atomically(() -> found.add(target.find(table, key)));
+        target.sql().atomically(() -> found.add(rows.find(key)));
         if (found.getFirst() == null) {
             return rejectMissing(row);
         }
@@ -214,13 +217,12 @@ final class TableBatch {
         });
         long deleted = delete(deletes);
         for (Map.Entry<BitSet, List<String[]>> group : updated.entrySet()) {
-            if (target.update(table, group.getKey(), group.getValue())
-                    < group.getValue().size()) {
+            if (rows.update(group.getKey(), group.getValue()) < group.getValue().size()) {
                 throw new SQLException("the target lacks an updated row", "22000");
             }
         }
         if (!inserts.isEmpty()) {
-            target.insert(table, inserts);
+            rows.insert(inserts);
         }
         return inserts.size() - deleted;
     }
@@ -266,7 +268,7 @@ final class TableBatch {
     }
 
     private long delete(List<List<String>> keys) throws SQLException {
-        int deleted = keys.isEmpty() ? 0 : target.delete(table, keys);
+        int deleted = keys.isEmpty() ? 0 : rows.delete(keys);
         diverged = table.key().isEmpty() && deleted < keys.size() && rejections.count() == 0;
         return deleted;
     }

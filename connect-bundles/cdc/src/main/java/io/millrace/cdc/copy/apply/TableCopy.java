@@ -113,7 +113,7 @@ final class TableCopy {
                 rows = 0;
                 rejections = new Rejections(0, null);
                 resets.incrementAndGet();
-                target.sql().atomically(() -> target.truncate(plan.target()));
+                target.sql().atomically(() -> target.rows(plan.target()).truncate());
             } else if (change.operation() == Change.Operation.SNAPSHOT
                     || !change.layout().equals(plan.layout())) {
                 requestSnapshot();

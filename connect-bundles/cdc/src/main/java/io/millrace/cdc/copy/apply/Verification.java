@@ -77,7 +77,7 @@ public final class Verification {
 
     boolean equal() {
         return outcomes.values().stream().allMatch(Outcome::equal)
-                && applier.view().attachError() == null;
+                && applier.status().attachError() == null;
     }
 
     /** Returns each table's state at the time it was compared. */
@@ -87,7 +87,7 @@ public final class Verification {
 
     private void compareAll() throws SQLException, InterruptedException {
         for (int round = 1; ; round++) {
-            applier.await(applier::isSettled);
+            applier.await(applier.status()::isSettled);
             if (round() || round == MAX_ROUNDS) {
                 return;
             }
@@ -212,7 +212,7 @@ public final class Verification {
                         mapper::comparable, line -> mapper.describe(mapper.key(CopyText.decode(line))))
                 .compare(source, sink -> {
                     try {
-                        target.scan(plan.target(), sink);
+                        target.rows(plan.target()).scan(sink);
                     } catch (SQLException e) {
                         throw new SQLException("cannot read the target's table: " + Sql.reason(e), e.getSQLState(), e);
                     }
@@ -247,6 +247,6 @@ public final class Verification {
                 "tables",
                 tables,
                 "warnings",
-                Stream.ofNullable(applier.view().attachError()).toList()));
+                Stream.ofNullable(applier.status().attachError()).toList()));
     }
 }

@@ -7,8 +7,6 @@ import io.millrace.cdc.copy.plan.TargetTable.Step;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -85,36 +83,10 @@ public interface Target extends AutoCloseable {
 
     void drop(TableName table) throws SQLException;
 
-    void insert(TargetTable table, List<byte[]> lines) throws SQLException;
-
-    /**
-     * Deletes by key. For a table without a key, each entry is a whole row and deletes one equal row.
-     *
-     * @return the number of deleted rows
-     */
-    int delete(TargetTable table, Collection<List<String>> keys) throws SQLException;
-
-    /** Whether {@link #update} can write any rows of the table that the source accepted, in any order. */
-    boolean canUpdate(TargetTable table);
-
-    /**
-     * Updates rows by their key.
-     *
-     * @param omitted the positions in a row that keep their values
-     * @return the number of rows that were found
-     */
-    int update(TargetTable table, BitSet omitted, List<String[]> rows) throws SQLException;
-
-    /** @return null if there is no such row */
-    String[] find(TargetTable table, List<String> key) throws SQLException;
-
-    void truncate(TargetTable table) throws SQLException;
+    TargetRows rows(TargetTable table);
 
     /** Starts a read-only transaction that sees the database as it is now. */
     void beginSnapshot() throws SQLException;
-
-    /** Reads the written columns; holds no lock afterwards. */
-    void scan(TargetTable table, RowSink rows) throws SQLException;
 
     /** @param owner null if no copied table owns it */
     void setCounter(Counter counter, TargetTable owner) throws SQLException;

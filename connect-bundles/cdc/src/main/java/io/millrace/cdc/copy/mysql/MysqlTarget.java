@@ -1,28 +1,19 @@
 package io.millrace.cdc.copy.mysql;
 
 import io.millrace.cdc.copy.database.Counter;
-import io.millrace.cdc.copy.database.RowSink;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
-import io.millrace.cdc.copy.plan.CopyText;
+import io.millrace.cdc.copy.database.TargetRows;
 import io.millrace.cdc.copy.plan.Digest;
 import io.millrace.cdc.copy.plan.Engine;
 import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TargetTable;
 import io.millrace.cdc.copy.plan.TargetTable.Phase;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,11 +22,6 @@ import java.util.stream.Stream;
  * empty until the snapshot ends.
  */
 final class MysqlTarget implements Target {
-
-    private static final int STATEMENT_CHARS = 256 * 1024;
-    private static final int KEYS_PER_DELETE = 200;
-    /** Value errors that have no specific SQLSTATE: incorrect string, failed check, invalid JSON, invalid character. */
-    private static final Set<Integer> VALUE_ERRORS = Set.of(1366, 3819, 3140, 1300);
 
     private final Sql sql;
     private final Engine engine;
@@ -186,106 +172,8 @@ final class MysqlTarget implements Target {
     }
 
     @Override
-    public void insert(TargetTable table, List<byte[]> lines) throws SQLException {
-        List<TargetTable.Column> columns = table.writtenColumns();
-        List<ValueKind> kinds =
-                columns.stream().map(column -> ValueKind.of(column.baseType())).toList();
-        String start = "INSERT INTO " + engine.quote(table.name()) + " ("
-                + engine.quote(columns.stream().map(TargetTable.Column::name).toList()) + ") VALUES ";
-        StringBuilder rows = new StringBuilder();
-        for (byte[] line : lines) {
-            String row = tuple(kinds, Arrays.asList(CopyText.decode(line)));
-            if (!rows.isEmpty() && rows.length() + row.length() > STATEMENT_CHARS) {
-                write(start + rows);
-                rows.setLength(0);
-            }
-            rows.append(rows.isEmpty() ? "" : ",").append(row);
-        }
-        write(start + rows);
-    }
-
-    private int write(String statement) throws SQLException {
-        if (statement.length() > maxStatementBytes / 3
-                && statement.getBytes(StandardCharsets.UTF_8).length > maxStatementBytes) {
-            throw new SQLException(
-                    "the row is larger than the target's max_allowed_packet; raise that setting and run verify"
-                            + " --repair",
-                    "22001");
-        }
-        try (Statement plain = sql.connection().createStatement()) {
-            plain.setEscapeProcessing(false);
-            return plain.executeUpdate(statement);
-        } catch (SQLException e) {
-            throw VALUE_ERRORS.contains(e.getErrorCode()) ? new SQLException(e.getMessage(), "22000", e) : e;
-        }
-    }
-
-    private static String tuple(List<ValueKind> kinds, List<String> values) {
-        StringJoiner tuple = new StringJoiner(",", "(", ")");
-        for (int i = 0; i < kinds.size(); i++) {
-            tuple.add(kinds.get(i).literal(values.get(i)));
-        }
-        return tuple.toString();
-    }
-
-    @Override
-    public int delete(TargetTable table, Collection<List<String>> keys) throws SQLException {
-        List<TargetTable.Column> columns = table.keyColumns();
-        List<String> conditions =
-                keys.stream().map(key -> condition(table, columns, key)).toList();
-        int size = table.key().isEmpty() ? 1 : KEYS_PER_DELETE;
-        int deleted = 0;
-        for (int from = 0; from < conditions.size(); from += size) {
-            deleted += write("DELETE FROM " + engine.quote(table.name()) + " WHERE "
-                    + String.join(" OR ", conditions.subList(from, Math.min(from + size, conditions.size())))
-                    + (table.key().isEmpty() ? " LIMIT 1" : ""));
-        }
-        return deleted;
-    }
-
-    private String condition(TargetTable table, List<TargetTable.Column> columns, List<String> key) {
-        StringJoiner condition = new StringJoiner(" AND ", "(", ")");
-        for (int i = 0; i < columns.size(); i++) {
-            TargetTable.Column column = columns.get(i);
-            ValueKind kind = ValueKind.of(column.baseType());
-            String name = engine.quote(column.name());
-            // Without a key, rows that are equal under the collation must be distinguished.
-            boolean exact = table.key().isEmpty() && (kind == ValueKind.TEXT || kind == ValueKind.BINARY);
-            condition.add(
-                    exact
-                            ? "CAST(" + kind.select(name, column.type()) + " AS BINARY) <=> CAST("
-                                    + kind.literal(key.get(i)) + " AS BINARY)"
-                            : name + " <=> " + kind.literal(key.get(i)));
-        }
-        return condition.toString();
-    }
-
-    @Override
-    public boolean canUpdate(TargetTable table) {
-        return false;
-    }
-
-    @Override
-    public int update(TargetTable table, BitSet omitted, List<String[]> rows) {
-        throw new UnsupportedOperationException("rows are deleted and inserted instead");
-    }
-
-    @Override
-    public String[] find(TargetTable table, List<String> key) throws SQLException {
-        List<String[]> rows = new ArrayList<>();
-        scanOf(table)
-                .run(
-                        sql,
-                        table.name(),
-                        " WHERE " + condition(table, table.keyColumns(), key),
-                        line -> rows.add(CopyText.decode(line)));
-        return rows.isEmpty() ? null : rows.getFirst();
-    }
-
-    @Override
-    public void truncate(TargetTable table) throws SQLException {
-        // TRUNCATE would commit the transaction.
-        write("DELETE FROM " + engine.quote(table.name()));
+    public TargetRows rows(TargetTable table) {
+        return new MysqlRows(sql, engine, maxStatementBytes, table);
     }
 
     @Override
@@ -293,17 +181,6 @@ final class MysqlTarget implements Target {
         commit();
         sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
         sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-    }
-
-    @Override
-    public void scan(TargetTable table, RowSink rows) throws SQLException {
-        scanOf(table).run(sql, table.name(), "", rows);
-    }
-
-    private static TableScan scanOf(TargetTable table) {
-        TableScan scan = new TableScan();
-        table.writtenColumns().forEach(column -> scan.add(column.name(), column.type(), column.baseType()));
-        return scan;
     }
 
     @Override

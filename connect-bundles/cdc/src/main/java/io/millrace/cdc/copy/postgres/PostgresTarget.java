@@ -1,31 +1,23 @@
 package io.millrace.cdc.copy.postgres;
 
 import io.millrace.cdc.copy.database.Counter;
-import io.millrace.cdc.copy.database.RowSink;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.database.TargetRows;
 import io.millrace.cdc.copy.plan.Dependency;
 import io.millrace.cdc.copy.plan.Engine;
 import io.millrace.cdc.copy.plan.TableName;
 import io.millrace.cdc.copy.plan.TargetTable;
 import io.millrace.cdc.copy.plan.TargetTable.Phase;
-import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.postgresql.PGConnection;
-import org.postgresql.copy.CopyIn;
 
 /**
  * PostgreSQL as a target. A table is altered in place and reloaded in one transaction, so it keeps its privileges and
@@ -34,16 +26,16 @@ import org.postgresql.copy.CopyIn;
 final class PostgresTarget implements Target {
 
     private static final Engine ENGINE = Engine.POSTGRESQL;
-    private static final int COPY_BUFFER_BYTES = 64 * 1024;
-    private static final Pattern UNIQUE = Pattern.compile(" (UNIQUE|EXCLUDE|PRIMARY KEY) ");
     private static final String ARCHIVE = "millrace_dropped";
     /** An arbitrary advisory lock: IF NOT EXISTS fails when two sessions create the same object at once. */
     private static final String SERIALIZE = "SELECT pg_advisory_xact_lock(7883950202137043813)";
 
     private final Sql sql;
+    private final PostgresDependencies dependencies;
 
     PostgresTarget(Sql sql) throws SQLException {
         this.sql = sql;
+        this.dependencies = new PostgresDependencies(sql);
         // Operators of extension types, and unqualified names in the user's triggers, need the usual search path. Rows
         // are only ever looked up by key.
         sql.execute(
@@ -77,7 +69,7 @@ final class PostgresTarget implements Target {
     @Override
     public void createStateTable(TableName name, String columns) throws SQLException {
         sql.text(SERIALIZE);
-        create(List.of(Dependency.schema(name.schema())));
+        dependencies.create(List.of(Dependency.schema(name.schema())));
         sql.execute(
                 "CREATE TABLE IF NOT EXISTS " + ENGINE.quote(name) + " (" + columns.replace("LONGTEXT", "text") + ")");
     }
@@ -99,7 +91,7 @@ final class PostgresTarget implements Target {
     @Override
     public List<String> dryRun(TargetTable table) throws SQLException {
         try {
-            create(table.dependencies());
+            dependencies.create(table.dependencies());
             if (exists(table.name())) {
                 return List.of();
             }
@@ -125,59 +117,9 @@ final class PostgresTarget implements Target {
     @Override
     public void prepare(TargetTable table) throws SQLException {
         sql.text(SERIALIZE);
-        create(table.dependencies());
+        dependencies.create(table.dependencies());
         commit();
         detach(table.name());
-    }
-
-    private void create(List<Dependency> dependencies) throws SQLException {
-        for (Dependency dependency : dependencies) {
-            // IF NOT EXISTS would need the privilege to create the object.
-            String lookup = switch (dependency.kind()) {
-                case SCHEMA -> "to_regnamespace";
-                case TYPE, ENUM -> "to_regtype";
-                case SEQUENCE -> "to_regclass";
-                case EXTENSION -> null;
-            };
-            if (lookup == null || sql.text("SELECT " + lookup + "(?)", dependency.name()) == null) {
-                sql.execute(dependency.create());
-            } else if (dependency.kind() == Dependency.Kind.ENUM) {
-                addLabels(dependency);
-            } else if (dependency.kind() == Dependency.Kind.TYPE
-                    && dependency.create().startsWith("CREATE TYPE")) {
-                requireSameDefinition(dependency);
-            }
-        }
-    }
-
-    /** A composite value is a list without names, so other attributes would silently get the wrong values. */
-    private void requireSameDefinition(Dependency type) throws SQLException {
-        sql.execute("SET LOCAL search_path = ''");
-        List<Dependency> present =
-                new PostgresTypes(sql).dependencies(Long.parseLong(sql.text("SELECT to_regtype(?)::oid", type.name())));
-        sql.execute("SET LOCAL search_path TO DEFAULT");
-        if (!present.contains(type)) {
-            throw new SQLException(
-                    "the target's type " + type.name() + " differs from the source's; change it to match "
-                            + type.create(),
-                    "42804");
-        }
-    }
-
-    private void addLabels(Dependency type) throws SQLException {
-        List<String> present = sql.list(
-                "SELECT enumlabel FROM pg_enum WHERE enumtypid = to_regtype(?) ORDER BY enumsortorder",
-                row -> row.getString(1),
-                type.name());
-        for (int i = 0; i < type.labels().size(); i++) {
-            if (!present.contains(type.labels().get(i))) {
-                String place = i > 0
-                        ? " AFTER " + ENGINE.literal(type.labels().get(i - 1))
-                        : present.isEmpty() ? "" : " BEFORE " + ENGINE.literal(present.getFirst());
-                sql.execute("ALTER TYPE " + type.name() + " ADD VALUE "
-                        + ENGINE.literal(type.labels().get(i)) + place);
-            }
-        }
     }
 
     /** Attached tables cannot be altered one by one. */
@@ -221,7 +163,7 @@ final class PostgresTarget implements Target {
                     + (partitionKey == null ? "" : " PARTITION BY " + partitionKey));
         } else {
             if (partitionKey == null) {
-                truncate(next);
+                rows(next).truncate();
             }
             undoAll(previous.steps());
             alterColumns(previous, next);
@@ -297,7 +239,7 @@ final class PostgresTarget implements Target {
     @Override
     public TableName archive(TableName table, List<String> columns) throws SQLException {
         sql.text(SERIALIZE);
-        create(List.of(Dependency.schema(ARCHIVE)));
+        dependencies.create(List.of(Dependency.schema(ARCHIVE)));
         commit();
         TableName archive;
         int number = 1;
@@ -316,136 +258,8 @@ final class PostgresTarget implements Target {
     }
 
     @Override
-    public void insert(TargetTable table, List<byte[]> lines) throws SQLException {
-        CopyIn copy = sql.connection()
-                .unwrap(PGConnection.class)
-                .getCopyAPI()
-                .copyIn("COPY " + ENGINE.quote(table.name()) + " (" + ENGINE.quote(names(table.writtenColumns()))
-                        + ") FROM STDIN");
-        try {
-            ByteBuffer buffer = ByteBuffer.allocate(lines.size() == 1 ? 0 : COPY_BUFFER_BYTES);
-            for (byte[] line : lines) {
-                if (line.length > buffer.remaining()) {
-                    copy.writeToCopy(buffer.array(), 0, buffer.position());
-                    buffer.clear();
-                }
-                if (line.length > buffer.remaining()) {
-                    copy.writeToCopy(line, 0, line.length);
-                } else {
-                    buffer.put(line);
-                }
-            }
-            copy.writeToCopy(buffer.array(), 0, buffer.position());
-            copy.endCopy();
-        } finally {
-            if (copy.isActive()) {
-                sql.abort();
-            }
-        }
-    }
-
-    @Override
-    public int delete(TargetTable table, Collection<List<String>> keys) throws SQLException {
-        String name = ENGINE.quote(table.name());
-        List<TargetTable.Column> key = table.keyColumns();
-        if (table.key().isEmpty()) {
-            // Compare as text: not every type has an equality operator, and 1.0 equals 1.00.
-            String equal = key.stream()
-                    .map(column -> "ROW(" + ENGINE.quote(column.name()) + ")::text = ROW(?::text::" + column.type()
-                            + ")::text")
-                    .collect(Collectors.joining(" AND "));
-            int deleted = 0;
-            for (List<String> row : keys) {
-                deleted += sql.update(
-                        "DELETE FROM ONLY " + name + " WHERE ctid = (SELECT ctid FROM ONLY " + name + " WHERE " + equal
-                                + " LIMIT 1)",
-                        row.toArray());
-            }
-            return deleted;
-        }
-        Object[] arrays = new Object[key.size()];
-        StringJoiner aliases = new StringJoiner(", ");
-        StringJoiner equal = new StringJoiner(" AND ");
-        for (int i = 0; i < arrays.length; i++) {
-            int column = i;
-            arrays[i] = keys.stream().map(values -> values.get(column)).toArray(String[]::new);
-            aliases.add("k" + i);
-            equal.add("t." + ENGINE.quote(key.get(i).name()) + " = k.k" + i + cast(key.get(i)));
-        }
-        return sql.update(
-                "DELETE FROM ONLY " + name + " t USING unnest("
-                        + String.join(", ", Collections.nCopies(arrays.length, "?::text[]")) + ") k(" + aliases
-                        + ") WHERE " + equal,
-                arrays);
-    }
-
-    /** Another unique constraint could be violated for a moment, and an identity column may refuse an UPDATE. */
-    @Override
-    public boolean canUpdate(TargetTable table) {
-        return !table.key().isEmpty()
-                && table.steps().stream()
-                        .noneMatch(step -> step.phase() == Phase.AFTER_ROWS
-                                ? UNIQUE.matcher(step.sql()).find()
-                                : step.sql().contains(" ADD GENERATED ALWAYS")
-                                        && table.key().stream()
-                                                .noneMatch(column ->
-                                                        step.description().equals("identity of " + column)));
-    }
-
-    @Override
-    public int update(TargetTable table, BitSet omitted, List<String[]> rows) throws SQLException {
-        List<TargetTable.Column> columns = table.writtenColumns();
-        List<String[]> arrays = new ArrayList<>();
-        StringJoiner aliases = new StringJoiner(", ");
-        StringJoiner assignments = new StringJoiner(", ");
-        StringJoiner order = new StringJoiner(", ");
-        StringJoiner equal = new StringJoiner(" AND ");
-        for (int i = omitted.nextClearBit(0); i < columns.size(); i = omitted.nextClearBit(i + 1)) {
-            String[] values = new String[rows.size()];
-            for (int row = 0; row < values.length; row++) {
-                values[row] = rows.get(row)[i];
-            }
-            arrays.add(values);
-            aliases.add("v" + i);
-            String term = ENGINE.quote(columns.get(i).name()) + " = v.v" + i + cast(columns.get(i));
-            if (table.key().contains(columns.get(i).name())) {
-                equal.add("t." + term);
-                order.add("v" + i + cast(columns.get(i)));
-            } else {
-                assignments.add(term);
-            }
-        }
-        String name = ENGINE.quote(table.name());
-        // In the key's order, consecutive rows tend to share index and table pages.
-        String values = "(SELECT * FROM unnest(" + String.join(", ", Collections.nCopies(arrays.size(), "?::text[]"))
-                + ") u(" + aliases + ") ORDER BY " + order + ") v WHERE " + equal;
-        return assignments.length() == 0
-                ? Integer.parseInt(sql.text("SELECT count(*) FROM ONLY " + name + " t, " + values, arrays.toArray()))
-                : sql.update("UPDATE ONLY " + name + " t SET " + assignments + " FROM " + values, arrays.toArray());
-    }
-
-    @Override
-    public String[] find(TargetTable table, List<String> key) throws SQLException {
-        List<String> columns = names(table.writtenColumns());
-        List<String[]> rows = sql.list(
-                "SELECT " + ENGINE.quote(columns) + " FROM ONLY " + ENGINE.quote(table.name()) + " WHERE "
-                        + table.keyColumns().stream()
-                                .map(column -> ENGINE.quote(column.name()) + " = ?::text" + cast(column))
-                                .collect(Collectors.joining(" AND ")),
-                found -> {
-                    String[] row = new String[columns.size()];
-                    for (int i = 0; i < row.length; i++) {
-                        row[i] = found.getString(i + 1);
-                    }
-                    return row;
-                },
-                key.toArray());
-        return rows.isEmpty() ? null : rows.getFirst();
-    }
-
-    @Override
-    public void truncate(TargetTable table) throws SQLException {
-        sql.execute("TRUNCATE ONLY " + ENGINE.quote(table.name()));
+    public TargetRows rows(TargetTable table) {
+        return new PostgresRows(sql, table);
     }
 
     @Override
@@ -456,19 +270,8 @@ final class PostgresTarget implements Target {
     }
 
     @Override
-    public void scan(TargetTable table, RowSink rows) throws SQLException {
-        try {
-            PostgresDatabase.copyOut(sql, table.name(), names(table.writtenColumns()), rows);
-        } finally {
-            if (!sql.connection().isClosed()) {
-                sql.execute("ROLLBACK TO SAVEPOINT unlocked");
-            }
-        }
-    }
-
-    @Override
     public void setCounter(Counter counter, TargetTable owner) throws SQLException {
-        create(counter.sequence());
+        dependencies.create(counter.sequence());
         String sequence = counter.sequence().isEmpty()
                 ? sql.text("SELECT pg_get_serial_sequence(?, ?)", ENGINE.quote(owner.name()), counter.column())
                 : counter.sequence().getLast().name();
@@ -483,14 +286,5 @@ final class PostgresTarget implements Target {
             sql.execute("ALTER SEQUENCE " + sequence + " OWNED BY " + ENGINE.quote(owner.name()) + "."
                     + ENGINE.quote(counter.column()));
         }
-    }
-
-    /** An explicit cast to {@code varchar(n)} would cut a value that is too long. */
-    private static String cast(TargetTable.Column column) {
-        return "::" + (column.baseType().equals("varchar") ? "varchar" : column.type());
-    }
-
-    private static List<String> names(List<TargetTable.Column> columns) {
-        return columns.stream().map(TargetTable.Column::name).toList();
     }
 }
