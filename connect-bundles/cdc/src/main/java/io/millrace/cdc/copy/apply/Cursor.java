@@ -13,10 +13,18 @@ record Cursor(long generation, long epoch, long offset, long sequence, long reac
 
     static final Cursor START = new Cursor(0, 0, 0, 0, 0, 0);
 
-    /** Returns the cursor for applying the frame. A frame that does not continue the stream starts a new generation. */
+    /**
+     * Returns the cursor for applying the frame. A frame that does not continue the stream starts a new generation. The
+     * sequence number alone does not show that, because a node that was restored from a backup reuses the numbers.
+     */
     Cursor before(Frame frame) {
-        boolean continues = generation > 0 && frame.epoch() == epoch && frame.sequence() <= sequence + 1;
-        return continues ? this : new Cursor(generation + 1, frame.epoch(), offset, frame.sequence() - 1, 0, 0);
+        boolean continues = generation > 0
+                && frame.epoch() == epoch
+                && frame.sequence() <= sequence + 1
+                && frame.start() <= Math.max(reached, lastChange + 1);
+        return continues
+                ? this
+                : new Cursor(generation + 1, frame.epoch(), offset, frame.sequence() - 1, frame.start(), 0);
     }
 
     Cursor after(Frame frame, long nextOffset) {
@@ -24,6 +32,11 @@ record Cursor(long generation, long epoch, long offset, long sequence, long reac
                 ? lastChange
                 : Math.max(lastChange, frame.changes().getLast().position());
         return new Cursor(generation, epoch, nextOffset, frame.sequence(), Math.max(reached, frame.reached()), last);
+    }
+
+    /** False for a heartbeat of a reader that is stuck. */
+    boolean isAdvancedBy(Frame frame) {
+        return frame.reached() > reached || !frame.changes().isEmpty();
     }
 
     boolean betweenTransactions() {

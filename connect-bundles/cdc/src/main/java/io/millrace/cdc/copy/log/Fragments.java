@@ -2,6 +2,7 @@ package io.millrace.cdc.copy.log;
 
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -33,7 +34,10 @@ public final class Fragments {
      * sequence number shows the gap.
      */
     public byte[] add(byte[] fragment) {
-        if ((fragment[0] & FIRST) != 0) {
+        if (fragment[0] == (FIRST | LAST)) {
+            partial = null;
+            return Arrays.copyOfRange(fragment, 1, fragment.length);
+        } else if ((fragment[0] & FIRST) != 0) {
             partial = new ByteArrayOutputStream(fragment.length);
         }
         if (partial == null) {

@@ -11,19 +11,20 @@ import java.util.Objects;
 /**
  * Consecutive changes. A frame without changes reports progress.
  *
- * <p>Stored as: version (1 byte), epoch, sequence, reached (8 bytes each), then the changes. A change is its operation
+ * <p>Stored as: version (1 byte), epoch, sequence, reached and, since version 2, start (8 bytes each), then the changes. A change is its operation
  * (1 byte; the highest bit says that table and layout follow, which hold until the next such change), position (8),
  * index (4), and the rows before and after. A row is a count (4 bytes, -1 for none) of values, each a length (4 bytes,
  * -1 for NULL, -2 for omitted) and UTF-8.
  *
  * @param epoch    changes whenever the source's log could not be resumed
  * @param sequence increases by one with each frame, so that a gap in the topic is detected
+ * @param start    the first position that no earlier frame has changes of or has reached; 0 if unknown
  * @param reached  all transactions before this position are complete in this frame or earlier ones
  */
-public record Frame(long epoch, long sequence, long reached, List<Change> changes, int bytes) {
+public record Frame(long epoch, long sequence, long reached, long start, List<Change> changes, int bytes) {
 
-    static final byte VERSION = 1;
-    static final int HEADER_BYTES = 25;
+    static final byte VERSION = 2;
+    static final int HEADER_BYTES = 33;
     static final int NEW_TABLE = 0x80;
     static final int NULL = -1;
     static final int OMITTED = -2;
@@ -32,10 +33,17 @@ public record Frame(long epoch, long sequence, long reached, List<Change> change
     public static Frame decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
-            if (in.get() != VERSION) {
+            byte version = in.get();
+            if (version < 1 || version > VERSION) {
                 throw new IllegalArgumentException("the frame has the unknown version " + bytes[0]);
             }
-            Frame frame = new Frame(in.getLong(), in.getLong(), in.getLong(), new ArrayList<>(), bytes.length);
+            Frame frame = new Frame(
+                    in.getLong(),
+                    in.getLong(),
+                    in.getLong(),
+                    version == 1 ? 0 : in.getLong(),
+                    new ArrayList<>(),
+                    bytes.length);
             String table = "";
             String layout = "";
             Change.Operation[] operations = Change.Operation.values();

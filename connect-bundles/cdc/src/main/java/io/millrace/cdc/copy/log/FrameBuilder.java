@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Collects the changes from a source's log into {@link Frame}s. For one thread. */
 public final class FrameBuilder {
@@ -13,15 +14,25 @@ public final class FrameBuilder {
     private static final int FULL_BYTES = 400_000;
 
     private final Map<String, int[]> indexes = new HashMap<>();
+    private final Predicate<String> layouts;
     private ByteBuffer buffer = emptyBuffer();
     private String lastTable;
     private String lastLayout;
     private long position;
     private long reached;
+    private long start;
+    private long lastChange;
     private boolean inTransaction;
 
     public FrameBuilder(long reached) {
+        this(reached, _ -> true);
+    }
+
+    /** @param layouts whether rows of a layout may be added; otherwise they become a request for a snapshot */
+    public FrameBuilder(long reached, Predicate<String> layouts) {
         this.reached = reached;
+        this.start = reached;
+        this.layouts = layouts;
     }
 
     public void begin(long transaction) {
@@ -38,6 +49,11 @@ public final class FrameBuilder {
 
     public void add(
             Change.Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
+        if ((before != null || after != null) && !layouts.test(layout)) {
+            requestSnapshot(table);
+            return;
+        }
+        lastChange = position;
         boolean sameTable = table.equals(lastTable) && layout.equals(lastLayout);
         ensureCapacity(1).put((byte) (operation.ordinal() | (sameTable ? 0 : Frame.NEW_TABLE)));
         if (!sameTable) {
@@ -74,7 +90,12 @@ public final class FrameBuilder {
 
     /** Returns the frame and starts the next one. */
     public byte[] take(long epoch, long sequence) {
-        buffer.put(0, Frame.VERSION).putLong(1, epoch).putLong(9, sequence).putLong(17, reached);
+        buffer.put(0, Frame.VERSION)
+                .putLong(1, epoch)
+                .putLong(9, sequence)
+                .putLong(17, reached)
+                .putLong(25, start);
+        start = Math.max(reached, lastChange + 1);
         byte[] frame = Arrays.copyOf(buffer.array(), buffer.position());
         buffer = buffer.capacity() > 4 * FULL_BYTES ? emptyBuffer() : buffer.position(Frame.HEADER_BYTES);
         lastTable = null;
