@@ -69,8 +69,8 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
                     "reject",
                     ConfigDef.ValidString.in("reject", "replace"),
                     Importance.LOW,
-                    "For dates and NUL characters that the target cannot store: reject the row, or write NULL and"
-                            + " remove the characters.")
+                    "For dates and characters that the target cannot store: reject the row, or write NULL for the date"
+                            + " and remove or replace the characters.")
             .define(
                     "replace",
                     Type.BOOLEAN,
@@ -90,7 +90,7 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
                     2,
                     ConfigDef.Range.between(1, 16),
                     Importance.LOW,
-                    "The number of tables that are copied in parallel.")
+                    "The number of snapshots that run in parallel.")
             .define(
                     "retention.ms",
                     Type.LONG,

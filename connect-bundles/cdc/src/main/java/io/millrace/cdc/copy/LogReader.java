@@ -28,6 +28,8 @@ final class LogReader implements CopyTask.Role {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final long PROGRESS_NANOS = Duration.ofMillis(200).toNanos();
+    /** The least time between frames that are not full, because each costs a transaction on both sides. */
+    private static final long LINGER_NANOS = Duration.ofMillis(50).toNanos();
     /** Empty frames are sent periodically, because a gap in the topic is only detected at the next frame. */
     private static final long HEARTBEAT_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -86,8 +88,8 @@ final class LogReader implements CopyTask.Role {
         do {
             read();
         } while (!frame.isFull()
-                && (frame.inTransaction() || !frame.hasChanges())
-                && System.nanoTime() - start < PROGRESS_NANOS / 4);
+                && (frame.inTransaction() || !frame.hasChanges() || System.nanoTime() - sentNanos < LINGER_NANOS)
+                && System.nanoTime() - start < LINGER_NANOS);
         long silent = System.nanoTime() - sentNanos;
         boolean due = frame.isFull()
                 || (!frame.inTransaction() && frame.hasChanges())
@@ -126,7 +128,7 @@ final class LogReader implements CopyTask.Role {
             committed.set(0);
         }
         acknowledged = 0;
-        frame = new FrameBuilder(position);
+        frame = new FrameBuilder(position, new LayoutFilter(config.settings().rules(), source, copy));
         log = source.readLog(position, logId, config.settings().rules());
     }
 

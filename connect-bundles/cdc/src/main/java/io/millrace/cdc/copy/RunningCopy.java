@@ -95,6 +95,11 @@ final class RunningCopy implements HealthCheck {
         return current != null && current.phase() == StateStore.Phase.FINISHED;
     }
 
+    /** Returns the layouts of the tables in the target; empty until the target has been read. */
+    Optional<Set<String>> layouts() {
+        return Optional.ofNullable(applier).map(current -> current.status().layouts());
+    }
+
     void logRemoved() {
         logRemoved.countDown();
     }

@@ -8,11 +8,14 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Situations in which a copy could lose data, leak a masked value or exhaust the heap without saying so. */
@@ -52,6 +55,123 @@ class CopyHazardsIT extends CopyFixture {
         awaitStatus("old.mail=keep");
         assertThat(target.rows("SELECT to_regclass('old')")).containsExactly("null");
         assertTopicLacks("PRIVATE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mariadb"})
+    void aMaskedColumnThatIsRenamedWithItsTableDoesNotLeak(String from) throws Exception {
+        databases(from, "postgresql");
+        source.run(
+                "CREATE TABLE people (id int PRIMARY KEY, mail text)",
+                "CREATE TABLE shops (id int PRIMARY KEY)",
+                "INSERT INTO people VALUES (1, 'PRIVATE')");
+        create("mask.columns", "people.mail=redact");
+        awaitState("streaming");
+        whileStopped(() -> source.run(
+                "ALTER TABLE people RENAME TO accounts",
+                "ALTER TABLE accounts RENAME COLUMN mail TO address",
+                "UPDATE accounts SET id = 2",
+                "INSERT INTO shops VALUES (1)"));
+        awaitRows("SELECT * FROM shops", "1");
+        awaitStatus("the table of the hidden column people.mail is gone");
+        assertThat(target.rows("SELECT to_regclass('accounts')")).containsExactly("null");
+        assertTopicLacks("PRIVATE");
+
+        node.send(
+                "PATCH", "/connectors/" + source.name() + "/config", "{\"mask.columns\": \"accounts.address=redact\"}");
+        awaitRows("SELECT * FROM accounts", "2|***");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgresql, BEGIN; LOCK TABLE locked", "mariadb, LOCK TABLES locked WRITE"})
+    void aLockedTableDelaysNoOtherAndCatchesUpWithoutASnapshot(String to, String lock) throws Exception {
+        databases("postgresql", to);
+        source.run("CREATE TABLE locked (id int)", "CREATE TABLE free (id int)");
+        create("set.replica.identity", "true");
+        awaitState("streaming");
+        source.run("INSERT INTO locked VALUES (1), (2)");
+        awaitEqual();
+        // A snapshot would remove this row.
+        target.run("INSERT INTO locked VALUES (-1)");
+        try (Connection holder = target.connect();
+                Statement statement = holder.createStatement()) {
+            statement.execute(lock);
+            source.run("INSERT INTO locked VALUES (3)", "INSERT INTO free VALUES (1)");
+            awaitRows("SELECT id FROM free", "1");
+            awaitStatus("its changes are delayed");
+            source.run("DELETE FROM locked WHERE id = 1", "INSERT INTO free VALUES (2)");
+            awaitRows("SELECT id FROM free", "1", "2");
+        }
+        awaitRows("SELECT id FROM locked", "-1", "2", "3");
+        await(() -> status().get("healthy").asBoolean(), true);
+        target.run("DELETE FROM locked WHERE id = -1");
+        awaitEqual();
+    }
+
+    @Test
+    void aTableThatFailsDoesNotStopTheOthersOfItsSnapshot() throws Exception {
+        databases("postgresql", "postgresql");
+        source.run("CREATE TABLE first (id int PRIMARY KEY)");
+        create();
+        awaitState("streaming");
+        target.run("CREATE TABLE t2 (id int)");
+        source.run(Stream.of("t1", "t2", "t3")
+                .map(name -> "CREATE TABLE %1$s (id int PRIMARY KEY); INSERT INTO %1$s VALUES (1);".formatted(name))
+                .collect(Collectors.joining()));
+        awaitRows("SELECT * FROM t1, t3", "1|1");
+        awaitStatus("already has a table public.t2");
+        target.run("DROP TABLE t2");
+        awaitEqual();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mariadb", "mysql"})
+    void bytesWithoutAUnicodeCharacterAreRejected(String from) throws Exception {
+        databases(from, "postgresql");
+        source.run(
+                "CREATE TABLE t (id int PRIMARY KEY, a text CHARSET ascii, b text CHARSET cp1250, c text CHARSET ucs2)",
+                "SET sql_mode = ''",
+                "INSERT INTO t VALUES (1, '?', 'ž?', 'ž?'), (2, '', x'81', '')");
+        create();
+        awaitStatus("row (id)=(2): column b: it has bytes that its character set does not define");
+        source.run("INSERT INTO t VALUES (3, '?', 'ž?', 'ž?')");
+        awaitRows("SELECT * FROM t", "1|?|ž?|ž?", "3|?|ž?|ž?");
+        assertThat(status().at("/tables/0/changes").asInt()).isLessThan(2);
+        source.run("DELETE FROM t WHERE id = 2", "SET sql_mode = ''", "INSERT INTO t VALUES (4, '', x'83', '')");
+        awaitStatus("row (id)=(4): column b");
+        assertThat(source.rows("SELECT hex(b) FROM t WHERE id = 4")).containsExactly("83");
+        assertThat(target.rows("SELECT id FROM t")).containsExactly("1", "3");
+        assertThat(run("verify").get("equal").asBoolean()).isFalse();
+    }
+
+    @Test
+    void aSourceThatDoesNotAnswerOrSendsNoChangesIsNotHealthy() throws Exception {
+        databases("postgresql", "postgresql");
+        source.run("CREATE TABLE t (id int PRIMARY KEY)");
+        create();
+        awaitState("streaming");
+        String sender = source.rows("SELECT active_pid FROM pg_replication_slots WHERE NOT temporary")
+                .getFirst();
+        signal("STOP", sender);
+        try (Connection holder = source.connect();
+                Statement statement = holder.createStatement()) {
+            statement.execute("INSERT INTO t VALUES (1)");
+            await(() -> status().get("lag_seconds").asInt() > 0, true);
+            statement.execute("BEGIN; LOCK TABLE pg_sequence");
+            awaitStatus("no progress for");
+            awaitStatus("the source has not answered");
+        } finally {
+            signal("CONT", sender);
+        }
+        awaitEqual();
+        awaitState("streaming");
+    }
+
+    private static void signal(String name, String pid) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 
     @Test

@@ -38,6 +38,9 @@ public final class Applier implements AutoCloseable {
     /** The interval at which progress is saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /** How long a locked table of the target holds up the others, at each attempt. */
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration LATE_WRITES_TIMEOUT = Duration.ofSeconds(20);
 
     private final CopySettings settings;
@@ -68,7 +71,8 @@ public final class Applier implements AutoCloseable {
     private long pendingBytes;
     private boolean uncommitted;
     private long savedNanos = System.nanoTime();
-    private long maintainedNanos = System.nanoTime() - MAINTAIN_NANOS;
+    private long maintainedNanos = System.nanoTime();
+    private long pauseNanos;
 
     /** @param connections closed with the applier, or by the caller if this fails */
     public Applier(CopySettings settings, Connections connections, FrameSource topic) throws SQLException {
@@ -83,15 +87,19 @@ public final class Applier implements AutoCloseable {
                     .adopt(stored.plan(), stored.progress(), settings.rules());
         }
         target.commit();
+        target.limitLockWaits(LOCK_TIMEOUT);
+        // A lost commit takes its cursor with it, and the topic still has the changes.
+        target.commitAsynchronously();
         phase = state.phase();
         cursor = state.cursor();
         saved = cursor;
-        committed = cursor;
         topic.seek(cursor.offset());
         rewind();
+        committed = cursor;
         scheduler = new Scheduler(settings, tables, new TableJobs(settings, owner, connections, () -> committed));
         watch = new SchemaWatch(settings, target.engine(), connections);
         status = new CopyStatus(watch, () -> phase == Phase.COPYING, () -> committed.reached());
+        status.publishLayouts(tables.values());
         watchThread = Thread.ofPlatform().name("copy-schema-watch").daemon().unstarted(watch);
         if (phase == Phase.COPYING) {
             watchThread.start();
@@ -120,7 +128,6 @@ public final class Applier implements AutoCloseable {
         }
         Frame frame = topic.next();
         if (frame != null) {
-            status.progressed();
             apply(frame);
         }
         if (phase == Phase.COPYING
@@ -144,6 +151,9 @@ public final class Applier implements AutoCloseable {
         } else {
             status.continued();
         }
+        if (cursor.isAdvancedBy(frame)) {
+            status.progressed();
+        }
         for (Change change : frame.changes()) {
             if (change.position() >= barrierPosition) {
                 stopAtBarrier();
@@ -153,9 +163,9 @@ public final class Applier implements AutoCloseable {
             }
             uncommitted = true;
             TableCopy table = tables.get(change.table());
-            if (table != null && table.activity == null && table.hasSnapshot(cursor.generation())) {
+            if (table != null && table.takesChanges(cursor.generation())) {
                 pending.add(table);
-                pendingBytes += 3 * table.apply(change, target);
+                pendingBytes += 3 * table.apply(change, target, committed);
                 if (pendingBytes > FLUSH_BYTES) {
                     flush();
                 }
@@ -217,6 +227,7 @@ public final class Applier implements AutoCloseable {
                 || cursor.generation() != saved.generation()
                 || phase != Phase.COPYING
                 || (!cursor.equals(saved) && System.nanoTime() - savedNanos > IDLE_SAVE_NANOS)) {
+            target.awaitRowLocks();
             store.requireOwner(owner);
             store.save(new StateStore.State(phase, cursor));
             for (TableCopy table : changed) {
@@ -240,7 +251,7 @@ public final class Applier implements AutoCloseable {
         SchemaWatch.Catalog catalog = watch.catalog();
         if (cursor.generation() == 0
                 || catalog == null
-                || (System.nanoTime() - maintainedNanos < MAINTAIN_NANOS
+                || (System.nanoTime() - maintainedNanos < pauseNanos
                         && requests.isEmpty()
                         && !scheduler.hasResults())) {
             return;
@@ -252,17 +263,19 @@ public final class Applier implements AutoCloseable {
         }
         rewind();
         scheduler.plan(catalog, cursor);
+        // Planning takes longer the more tables there are.
+        pauseNanos = Math.clamp(50 * (System.nanoTime() - maintainedNanos), MAINTAIN_NANOS, 5 * MAINTAIN_NANOS);
         commit(true);
         scheduler.start();
         publish();
         watch.lag(cursor.reached());
     }
 
-    /** Seeks back to where the tables of finished jobs must resume. Other tables skip the changes they already have. */
+    /** Seeks back to where finished jobs and delayed tables resume. Other tables skip the changes they already have. */
     private void rewind() {
         Cursor earliest = cursor;
         for (TableCopy table : tables.values()) {
-            if (table.resume != null && table.activity == null) {
+            if (table.resume != null && table.isIdle()) {
                 if (table.hasSnapshot(cursor.generation()) && table.resume.offset() < earliest.offset()) {
                     earliest = table.resume;
                 }

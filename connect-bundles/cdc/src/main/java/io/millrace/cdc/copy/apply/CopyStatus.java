@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -26,6 +27,7 @@ public final class CopyStatus {
     private final AtomicInteger gaps = new AtomicInteger();
     private volatile View view = new View(List.of(), false, null);
     private volatile long progressNanos = System.nanoTime();
+    private volatile Set<String> layouts = Set.of();
 
     /**
      * @param copying whether changes are still applied
@@ -38,6 +40,7 @@ public final class CopyStatus {
     }
 
     void publish(Collection<TableCopy> tables, long generation, Scheduler scheduler) {
+        publishLayouts(tables);
         SchemaWatch.Catalog catalog = watch.catalog();
         List<TableStatus> statuses = tables.stream()
                 .map(table -> table.status(
@@ -49,6 +52,18 @@ public final class CopyStatus {
                 statuses,
                 scheduler.isAttached() && statuses.stream().allMatch(TableStatus::isSettled),
                 scheduler.attachError());
+    }
+
+    void publishLayouts(Collection<TableCopy> tables) {
+        layouts = tables.stream()
+                .filter(table -> table.plan != null)
+                .map(table -> table.plan.layout())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the layouts of the tables in the target. */
+    public Set<String> layouts() {
+        return layouts;
     }
 
     void progressed() {
@@ -92,7 +107,7 @@ public final class CopyStatus {
         return !copying.getAsBoolean()
                 ? List.of()
                 : Stream.of(
-                                watch.error(),
+                                watch.error(STALL_TIMEOUT),
                                 view.attachError(),
                                 stalledSnapshots(),
                                 gaps.get() > 1

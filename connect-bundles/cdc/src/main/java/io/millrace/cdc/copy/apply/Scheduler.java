@@ -3,21 +3,23 @@ package io.millrace.cdc.copy.apply;
 import io.millrace.cdc.copy.apply.StateStore.StoredTable;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.plan.Planner;
-import io.millrace.cdc.copy.plan.SourceTable;
 import io.millrace.cdc.copy.plan.TablePlan;
 import io.millrace.cdc.copy.plan.TargetTable;
 import io.millrace.cdc.copy.plan.UnsupportedTableException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Compares the target's tables with the source's catalog, and starts jobs to reconcile them. For the applier's thread.
@@ -25,6 +27,8 @@ import java.util.concurrent.Executors;
 final class Scheduler implements AutoCloseable {
 
     private static final long ATTACH_RETRY_NANOS = Duration.ofSeconds(3).toNanos();
+    /** Each collected result makes the applier read the topic again, so those of one job are taken together. */
+    private static final long COLLECT_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** Runs on a job thread, and returns the action that applies its result on the applier's thread. */
     private interface Job {
@@ -37,6 +41,9 @@ final class Scheduler implements AutoCloseable {
     private final ExecutorService threads;
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private final List<Runnable> planned = new ArrayList<>();
+    private final List<TableCopy> snapshots = new ArrayList<>();
+    private final AtomicBoolean jobEnded = new AtomicBoolean();
+    private long collectedNanos = System.nanoTime();
     private SchemaWatch.Catalog catalog;
     private boolean attachNeeded = true;
     private boolean attaching;
@@ -54,13 +61,17 @@ final class Scheduler implements AutoCloseable {
 
     /** Applies the results of finished jobs. Their tables then have a {@link TableCopy#resume} and no activity. */
     void collect() {
+        if (!jobEnded.getAndSet(false) && System.nanoTime() - collectedNanos < COLLECT_NANOS) {
+            return;
+        }
+        collectedNanos = System.nanoTime();
         for (Runnable result = results.poll(); result != null; result = results.poll()) {
             result.run();
         }
     }
 
     boolean hasResults() {
-        return !results.isEmpty();
+        return jobEnded.get();
     }
 
     /** Plans jobs. They must not {@link #start} before the tables' progress is committed. */
@@ -68,7 +79,7 @@ final class Scheduler implements AutoCloseable {
         catalog = latest;
         latest.choices().keySet().forEach(id -> tables.computeIfAbsent(id, TableCopy::new));
         for (TableCopy table : tables.values()) {
-            Planner.Choice choice = latest.choices().get(table.id);
+            Planner.Choice choice = choose(table);
             if (latest.position() >= table.plannedAt
                     && (table.chosenAt == 0 || !Objects.equals(choice, table.choice))) {
                 table.choice = choice;
@@ -87,7 +98,21 @@ final class Scheduler implements AutoCloseable {
                 plan(table, cursor);
             }
         }
+        SnapshotGroups.of(snapshots, latest.estimatedRows()).forEach(this::submitSnapshot);
+        snapshots.clear();
         planAttach(cursor);
+    }
+
+    private Planner.Choice choose(TableCopy table) {
+        Planner.Choice choice = catalog.choices().get(table.id);
+        boolean isNew = choice != null
+                && choice.plan() != null
+                && (table.plan == null
+                        || !table.plan.layout().equals(choice.plan().layout()));
+        return isNew && catalog.missingHiddenColumn().isPresent()
+                ? new Planner.Choice(
+                        choice.table(), null, catalog.missingHiddenColumn().get())
+                : choice;
     }
 
     private static boolean isObsolete(TableCopy table) {
@@ -116,7 +141,9 @@ final class Scheduler implements AutoCloseable {
         } else if (!streaming
                 || table.plan.needsSnapshotFor(next)
                 || (table.progress().rejected() > 0 && !table.plan.target().equals(next.target()))) {
-            snapshot(table);
+            table.requestSnapshot();
+            table.activity = TableStatus.State.WAITING;
+            snapshots.add(table);
         } else if (table.plan.target().equals(next.target())) {
             table.plan = next;
             table.planChanged = true;
@@ -132,23 +159,52 @@ final class Scheduler implements AutoCloseable {
         }
     }
 
-    private void snapshot(TableCopy table) {
-        table.requestSnapshot();
-        SourceTable seen = table.choice.table();
+    private void submitSnapshot(List<TableCopy> group) {
+        List<TableJobs.Load> loads = group.stream()
+                .map(table -> new TableJobs.Load(table, table.choice))
+                .toList();
         long next = catalog.position() + 1;
-        submit(table, TableStatus.State.WAITING, () -> {
-            Optional<StoredTable> loaded = jobs.snapshot(table, seen);
-            return () -> loaded.ifPresentOrElse(
-                    stored -> {
-                        table.adopt(stored.plan(), stored.progress(), settings.rules());
-                        table.choice = new Planner.Choice(stored.plan().source(), stored.plan(), null);
-                        table.plannedAt = stored.progress().position();
-                    },
-                    () -> {
-                        table.plannedAt = next;
-                        table.postponeSnapshot();
-                    });
+        planned.add(() -> {
+            Set<TableCopy> remaining = new HashSet<>(group);
+            try {
+                jobs.snapshot(loads, new TableJobs.LoadListener() {
+                    @Override
+                    public void ended(TableCopy table, Optional<StoredTable> loaded) {
+                        remaining.remove(table);
+                        report(table, () -> adopt(table, loaded, next));
+                    }
+
+                    @Override
+                    public void failed(TableCopy table, Throwable cause) {
+                        remaining.remove(table);
+                        report(table, () -> fail(table, cause, 1));
+                    }
+                });
+                remaining.forEach(table -> report(table, () -> {}));
+            } catch (SQLException | RuntimeException | Error e) {
+                // One table may be the cause, such as one that MySQL cannot lock.
+                remaining.forEach(table -> report(table, () -> fail(table, e, group.size() / 4)));
+            }
         });
+    }
+
+    private void adopt(TableCopy table, Optional<StoredTable> loaded, long nextCatalog) {
+        table.clearError();
+        loaded.ifPresentOrElse(
+                stored -> {
+                    table.adopt(stored.plan(), stored.progress(), settings.rules());
+                    table.choice = new Planner.Choice(stored.plan().source(), stored.plan(), null);
+                    table.plannedAt = stored.progress().position();
+                },
+                () -> {
+                    table.plannedAt = nextCatalog;
+                    table.postponeSnapshot();
+                });
+    }
+
+    private static void fail(TableCopy table, Throwable cause, int groupLimit) {
+        table.groupLimit = Math.max(1, groupLimit);
+        table.fail(Sql.reason(cause));
     }
 
     private void remove(TableCopy table, TablePlan next) {
@@ -170,22 +226,24 @@ final class Scheduler implements AutoCloseable {
     private void submit(TableCopy table, TableStatus.State activity, Job job) {
         table.activity = activity;
         planned.add(() -> {
-            Runnable result;
             try {
                 Runnable success = job.run();
-                result = () -> {
+                report(table, () -> {
                     table.clearError();
                     success.run();
-                };
+                });
             } catch (SQLException | UnsupportedTableException | RuntimeException | Error e) {
-                result = () -> table.fail(Sql.reason(e));
+                report(table, () -> table.fail(Sql.reason(e)));
             }
-            Runnable outcome = result;
-            results.add(() -> {
-                table.activity = null;
-                attachNeeded = true;
-                outcome.run();
-            });
+        });
+    }
+
+    /** Ends a table's activity. For job threads; the outcome runs on the applier's thread. */
+    private void report(TableCopy table, Runnable outcome) {
+        results.add(() -> {
+            table.activity = null;
+            attachNeeded = true;
+            outcome.run();
         });
     }
 
@@ -228,7 +286,12 @@ final class Scheduler implements AutoCloseable {
     }
 
     void start() {
-        planned.forEach(threads::execute);
+        for (Runnable job : planned) {
+            threads.execute(() -> {
+                job.run();
+                jobEnded.set(true);
+            });
+        }
         planned.clear();
     }
 

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -32,12 +33,14 @@ final class SchemaWatch implements Runnable {
     /**
      * @param position the catalog is at least as new as this
      * @param names    of all tables by id, selected or not
+     * @param missingHiddenColumn see {@link io.millrace.cdc.copy.plan.Rules#missingHiddenColumn}
      */
     record Catalog(
             long position,
             Map<String, Planner.Choice> choices,
             Map<String, TableName> names,
-            Map<String, Long> estimatedRows) {}
+            Map<String, Long> estimatedRows,
+            Optional<String> missingHiddenColumn) {}
 
     private record Sample(long position, long nanos) {}
 
@@ -47,8 +50,10 @@ final class SchemaWatch implements Runnable {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private volatile Catalog catalog;
     private volatile String error;
+    private volatile long answeredNanos = System.nanoTime();
     private String version;
     private int failures;
+    private boolean publishAgain;
 
     SchemaWatch(CopySettings settings, Engine targetEngine, Connections connections) {
         this.settings = settings;
@@ -76,6 +81,7 @@ final class SchemaWatch implements Runnable {
                 read(source);
                 failures = 0;
                 error = null;
+                answeredNanos = System.nanoTime();
                 Thread.sleep(Math.clamp(
                         PAUSE_PER_READ
                                 * Duration.ofNanos(System.nanoTime() - start).toMillis(),
@@ -91,29 +97,50 @@ final class SchemaWatch implements Runnable {
         long position = source.position();
         sample(position);
         String current = source.schemaVersion();
-        if (current != null && current.equals(version)) {
-            catalog = new Catalog(position, catalog.choices(), catalog.names(), catalog.estimatedRows());
+        if (current != null && current.equals(version) && !publishAgain) {
+            catalog = new Catalog(
+                    position,
+                    catalog.choices(),
+                    catalog.names(),
+                    catalog.estimatedRows(),
+                    catalog.missingHiddenColumn());
             return;
         }
         List<SourceTable> tables = source.tables();
         Map<String, Planner.Choice> choices =
                 new Planner(source.engine(), targetEngine, settings.rules()).choose(tables);
+        publishAgain = false;
         for (SourceTable table : tables) {
             // PostgreSQL rejects updates of a published table that has lost its key.
             if (table.storage().publication() != 0
                     && (!choices.containsKey(table.id())
                             || choices.get(table.id()).problem() != null)) {
-                source.publish(table.id(), false);
+                publish(source, table, false);
             } else if (table.storage().publication() != 0 && table.key().isEmpty()) {
-                source.publish(table.id(), true);
+                publish(source, table, true);
             }
         }
         catalog = new Catalog(
                 position,
                 choices,
                 tables.stream().collect(Collectors.toMap(SourceTable::id, SourceTable::name)),
-                source.estimatedRows());
+                source.estimatedRows(),
+                settings.rules()
+                        .missingHiddenColumn(
+                                tables.stream().map(SourceTable::name).toList()));
         version = current;
+    }
+
+    /** A locked table must not keep the schema changes of the others from being seen. */
+    private void publish(Source source, SourceTable table, boolean published) throws SQLException {
+        try {
+            source.publish(table.id(), published);
+        } catch (SQLException e) {
+            if (!Sql.isLockTimeout(e)) {
+                throw e;
+            }
+            publishAgain = true;
+        }
     }
 
     private synchronized void sample(long position) {
@@ -141,7 +168,13 @@ final class SchemaWatch implements Runnable {
         return catalog;
     }
 
-    String error() {
-        return error;
+    /** @return null if the catalog has been read within the timeout, and has not failed since */
+    String error(Duration timeout) {
+        String failure = error;
+        Duration silence = Duration.ofNanos(System.nanoTime() - answeredNanos);
+        return failure == null && silence.compareTo(timeout) > 0
+                ? "the source has not answered for " + silence.toSeconds() + " s; check the network, and the server"
+                        + " for locks"
+                : failure;
     }
 }

@@ -183,7 +183,11 @@ final class TableBatch {
         return diverged;
     }
 
-    /** @return the net change of the table's row count */
+    /**
+     * Writes all or nothing.
+     *
+     * @return the net change of the table's row count
+     */
     long flush() throws SQLException {
         AtomicLong rowDelta = new AtomicLong();
         try {
@@ -193,7 +197,8 @@ final class TableBatch {
             if (!Sql.isRowError(e)) {
                 throw e;
             }
-            return writeAndReject();
+            target.sql().atomically(() -> rowDelta.set(writeAndReject()));
+            return rowDelta.get();
         }
     }
 

@@ -42,10 +42,14 @@ final class TableCopy {
     long chosenAt;
 
     long generation;
+    /** Where to re-read the topic for this table, which skips changes until then; null if it is up to date. */
     Cursor resume;
+
     String error;
     boolean progressChanged;
     boolean planChanged;
+    /** The most tables that may share its next snapshot. */
+    int groupLimit = Integer.MAX_VALUE;
     /** Incremented whenever the target's table is emptied, which is visible even in a reader's older snapshot. */
     final AtomicLong resets = new AtomicLong();
 
@@ -57,6 +61,9 @@ final class TableCopy {
     private List<String> warnings = List.of();
     private RowMapper mapper;
     private TableBatch batch;
+    /** The progress without the changes that are not written yet, resuming before them; null if there are none. */
+    private TableProgress written;
+
     private volatile long progressNanos;
     private int postponed;
     private long retryMs;
@@ -69,6 +76,16 @@ final class TableCopy {
     void adopt(TablePlan adopted, TableProgress progress, Rules rules) {
         plan = adopted;
         postponed = 0;
+        groupLimit = Integer.MAX_VALUE;
+        restore(progress);
+        try {
+            mapper = new RowMapper(plan, rules);
+        } catch (UnsupportedTableException _) {
+            generation = 0;
+        }
+    }
+
+    private void restore(TableProgress progress) {
         generation = progress.generation();
         position = progress.position();
         index = progress.index();
@@ -77,16 +94,15 @@ final class TableCopy {
         changes = progress.changes();
         rejections = new Rejections(progress.rejected(), progress.rejection());
         warnings = progress.warnings();
-        try {
-            mapper = new RowMapper(plan, rules);
-        } catch (UnsupportedTableException _) {
-            generation = 0;
-        }
     }
 
     TableProgress progress() {
+        return progress(resume);
+    }
+
+    private TableProgress progress(Cursor from) {
         return new TableProgress(
-                generation, position, index, resume, rows, changes, rejections.count(), rejections.last(), warnings);
+                generation, position, index, from, rows, changes, rejections.count(), rejections.last(), warnings);
     }
 
     boolean hasSnapshot(long currentGeneration) {
@@ -98,11 +114,19 @@ final class TableCopy {
         return change.position() > position || (change.position() == position && change.index() >= index);
     }
 
-    /** @return the size of the values that it holds until the next flush, in addition to the change's own */
-    long apply(Change change, Target target) throws SQLException {
+    boolean takesChanges(long currentGeneration) {
+        return activity == null && resume == null && hasSnapshot(currentGeneration);
+    }
+
+    /**
+     * @param committed a position in the topic before the change
+     * @return the size of the values that it holds until the next flush, in addition to the change's own
+     */
+    long apply(Change change, Target target, Cursor committed) throws SQLException {
         if (!lacks(change)) {
             return 0;
         }
+        written = written == null ? progress(committed) : written;
         position = change.position();
         index = change.index() + 1;
         changes++;
@@ -114,6 +138,8 @@ final class TableCopy {
                 rejections = new Rejections(0, null);
                 resets.incrementAndGet();
                 target.sql().atomically(() -> target.rows(plan.target()).truncate());
+                written = null;
+                clearError();
             } else if (change.operation() == Change.Operation.SNAPSHOT
                     || !change.layout().equals(plan.layout())) {
                 requestSnapshot();
@@ -122,7 +148,7 @@ final class TableCopy {
                 return batch.add(change);
             }
         } catch (SQLException | RuntimeException e) {
-            failUnlessTransient(e);
+            recover(e);
         }
         return 0;
     }
@@ -142,6 +168,7 @@ final class TableCopy {
                 requestSnapshot();
             } else if (pending != null) {
                 rows += pending.flush();
+                clearError();
                 if (pending.hasDiverged()) {
                     LOG.warn(
                             "the target lacks a row of table {} that the source changed; taking a new snapshot",
@@ -150,31 +177,44 @@ final class TableCopy {
                 }
             }
         } catch (SQLException | RuntimeException e) {
-            failUnlessTransient(e);
+            recover(e);
         }
+        written = null;
     }
 
     void requestSnapshot() {
         generation = 0;
         resume = null;
         batch = null;
+        written = null;
         progressChanged = true;
     }
 
-    private void failUnlessTransient(Exception e) throws SQLException {
-        if (e instanceof SQLException failure && Sql.isTransient(failure)) {
+    /** If the table is locked or short of space, it reads its changes from the topic again later. */
+    private void recover(Exception e) throws SQLException {
+        if (!(e instanceof SQLException failure) || !Sql.isTransient(failure)) {
+            fail(Sql.reason(e));
+        } else if (Sql.isConnectionError(failure)) {
             throw failure;
+        } else {
+            restore(written);
+            written = null;
+            batch = null;
+            retryLater("its changes are delayed: " + Sql.reason(e));
         }
-        fail(Sql.reason(e));
     }
 
-    /** Records the failure and schedules a new snapshot, with exponential backoff. */
+    /** Records the failure and schedules a new snapshot. */
     void fail(String reason) {
+        requestSnapshot();
+        retryLater(reason);
+    }
+
+    private void retryLater(String reason) {
         if (!reason.equals(error)) {
             LOG.warn("cannot copy table {}, will retry: {}", name(), reason);
         }
         error = reason;
-        requestSnapshot();
         retryMs = Math.clamp(2 * retryMs, MIN_RETRY_MS, MAX_RETRY_MS);
         retryAtNanos = System.nanoTime() + Duration.ofMillis(retryMs).toNanos();
     }
@@ -185,6 +225,13 @@ final class TableCopy {
             fail("its snapshot could not start " + MAX_POSTPONED
                     + " times in a row, because the table was altered, truncated or not published");
         }
+    }
+
+    /** For the thread of its job. */
+    void beginSnapshot(long nowNanos) {
+        copiedRows.set(0);
+        progressed(nowNanos);
+        activity = TableStatus.State.SNAPSHOT;
     }
 
     /** Records that the running job is alive. Thread-safe. */
@@ -203,6 +250,11 @@ final class TableCopy {
     }
 
     boolean mayStartJob() {
+        return resume == null && isIdle();
+    }
+
+    /** Whether it neither runs a job nor waits for a retry. */
+    boolean isIdle() {
         return activity == null && (error == null || System.nanoTime() - retryAtNanos >= 0);
     }
 
@@ -222,7 +274,7 @@ final class TableCopy {
                 ? activity
                 : problem != null
                         ? TableStatus.State.FAILED
-                        : !hasSnapshot(currentGeneration)
+                        : !hasSnapshot(currentGeneration) || resume != null
                                 ? TableStatus.State.WAITING
                                 : choice != null && plan.equals(choice.plan())
                                         ? TableStatus.State.STREAMING

@@ -7,7 +7,6 @@ import io.millrace.cdc.copy.database.Source;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
 import io.millrace.cdc.copy.plan.Engine;
-import io.millrace.cdc.copy.plan.InvalidValueException;
 import io.millrace.cdc.copy.plan.Planner;
 import io.millrace.cdc.copy.plan.RowMapper;
 import io.millrace.cdc.copy.plan.SourceTable;
@@ -28,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Long-running jobs on one table. Each job has its own connections and commits its result together with the table's
+ * Long-running jobs on tables. Each job has its own connections and commits each result together with the table's
  * state, so it can be repeated after a crash. Thread-safe.
  */
 final class TableJobs {
@@ -36,7 +35,7 @@ final class TableJobs {
     private static final Logger LOG = LoggerFactory.getLogger(TableJobs.class);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(60);
-    private static final int CHUNK_BYTES = 8 << 20;
+    private static final int MAX_CHUNK_BYTES = 8 << 20;
 
     private final CopySettings settings;
     private final String owner;
@@ -50,52 +49,110 @@ final class TableJobs {
         this.committed = committed;
     }
 
-    /** @return empty if the table changed in the meantime, so that the job has to be planned again */
-    Optional<StoredTable> snapshot(TableCopy table, SourceTable seen) throws SQLException, UnsupportedTableException {
-        table.copiedRows.set(0);
-        table.progressed(System.nanoTime());
-        table.activity = TableStatus.State.SNAPSHOT;
+    /** A table to load, as the catalog showed it. */
+    record Load(TableCopy table, Planner.Choice choice) {}
+
+    /** Receives the outcome of each load that was attempted. */
+    interface LoadListener {
+
+        /** @param loaded empty if the table changed in the meantime, so that it has to be planned again */
+        void ended(TableCopy table, Optional<StoredTable> loaded);
+
+        void failed(TableCopy table, Throwable cause);
+    }
+
+    /**
+     * Loads tables from one snapshot, because starting a snapshot takes much longer than loading a small table. Returns
+     * at the first table whose load fails.
+     *
+     * @throws SQLException if the snapshot cannot start
+     */
+    void snapshot(List<Load> loads, LoadListener listener) throws SQLException {
+        loads.getFirst().table().beginSnapshot(System.nanoTime());
         try (Source source = settings.source().openSource(settings.id(), connections);
                 Target target = settings.target().openTarget(connections)) {
-            source.publish(table.id, true);
+            List<Load> published = publish(source, loads, listener);
+            Set<TableName> names =
+                    published.stream().map(load -> load.choice().table().name()).collect(Collectors.toSet());
             Cursor resume = committed.get();
-            Snapshot snapshot = source.snapshot(seen.name()::equals, SNAPSHOT_TIMEOUT);
-            // MariaDB sends a transaction to replicas a moment before snapshots see it.
-            Optional<SourceTable> locked =
-                    snapshot.position() > resume.lastChange() ? snapshot.lock(seen) : Optional.empty();
-            if (locked.isEmpty()) {
-                return Optional.empty();
+            Snapshot snapshot = published.isEmpty() ? null : source.snapshot(names::contains, SNAPSHOT_TIMEOUT);
+            for (Load load : published) {
+                Sql.Work release = load.equals(published.getLast()) ? source::close : snapshot::unlock;
+                try {
+                    load.table().beginSnapshot(System.nanoTime());
+                    Optional<TablePlan> plan = lock(load.choice(), snapshot, resume, source.engine(), target.engine());
+                    listener.ended(
+                            load.table(),
+                            plan.isEmpty()
+                                    ? Optional.empty()
+                                    : Optional.of(load(load.table(), plan.get(), snapshot, resume, target, release)));
+                } catch (SQLException | UnsupportedTableException | RuntimeException | Error e) {
+                    listener.failed(load.table(), e);
+                    return;
+                }
             }
-            TablePlan plan = new Planner(source.engine(), target.engine(), settings.rules()).plan(locked.get());
-            if (source.engine() == Engine.POSTGRESQL
-                    && plan.source().hasRows()
-                    && plan.source().storage().publication() == 0) {
-                return Optional.empty();
-            }
-            StateStore store = reserve(target, plan);
-            Optional<StoredTable> stored = store.table(table.id);
-            table.resets.incrementAndGet();
-            List<String> warnings = new ArrayList<>(plan.target().warnings());
-            warnings.addAll(empty(target, store, stored.orElse(null), plan));
-            Rejections rejections = new Rejections(0, null);
-            if (plan.source().hasRows()) {
-                copyRows(snapshot, target, plan, rejections, table);
-            }
-            source.close();
-            table.activity = TableStatus.State.INDEXING;
-            warnings.addAll(target.complete(plan.target()));
-            TableProgress progress = new TableProgress(
-                    resume.generation(),
-                    snapshot.position(),
-                    0,
-                    resume,
-                    table.copiedRows.get(),
-                    stored.map(old -> old.progress().changes()).orElse(0L),
-                    rejections.count(),
-                    rejections.last(),
-                    warnings);
-            return Optional.of(commit(target, store, plan, progress));
         }
+    }
+
+    private static List<Load> publish(Source source, List<Load> loads, LoadListener listener) {
+        List<Load> published = new ArrayList<>();
+        for (Load load : loads) {
+            try {
+                source.publish(load.table().id, true);
+                published.add(load);
+            } catch (SQLException e) {
+                listener.failed(load.table(), e);
+            }
+        }
+        return published;
+    }
+
+    private Optional<TablePlan> lock(
+            Planner.Choice seen, Snapshot snapshot, Cursor resume, Engine source, Engine target)
+            throws SQLException, UnsupportedTableException {
+        // MariaDB sends a transaction to replicas a moment before snapshots see it.
+        Optional<SourceTable> locked =
+                snapshot.position() > resume.lastChange() ? snapshot.lock(seen.table()) : Optional.empty();
+        if (locked.isEmpty()) {
+            return Optional.empty();
+        }
+        TablePlan plan = new Planner(source, target, settings.rules()).plan(locked.get());
+        boolean unpublished = source == Engine.POSTGRESQL
+                && plan.source().hasRows()
+                && plan.source().storage().publication() == 0;
+        // Only the scheduler can tell whether another layout has a hidden column under a new name.
+        boolean unchecked = settings.rules().hidesColumns()
+                && !plan.layout().equals(seen.plan().layout());
+        return unpublished || unchecked ? Optional.empty() : Optional.of(plan);
+    }
+
+    /** @param release frees the source's table when its rows are read */
+    private StoredTable load(
+            TableCopy table, TablePlan plan, Snapshot snapshot, Cursor resume, Target target, Sql.Work release)
+            throws SQLException, UnsupportedTableException {
+        StateStore store = reserve(target, plan);
+        Optional<StoredTable> stored = store.table(table.id);
+        table.resets.incrementAndGet();
+        List<String> warnings = new ArrayList<>(plan.target().warnings());
+        warnings.addAll(empty(target, store, stored.orElse(null), plan));
+        Rejections rejections = new Rejections(0, null);
+        if (plan.source().hasRows()) {
+            copyRows(snapshot, target, plan, rejections, table);
+        }
+        release.run();
+        table.activity = TableStatus.State.INDEXING;
+        warnings.addAll(target.complete(plan.target()));
+        TableProgress progress = new TableProgress(
+                resume.generation(),
+                snapshot.position(),
+                0,
+                resume,
+                table.copiedRows.get(),
+                stored.map(old -> old.progress().changes()).orElse(0L),
+                rejections.count(),
+                rejections.last(),
+                warnings);
+        return commit(target, store, plan, progress);
     }
 
     /** Fences the job before its first DDL statement, which commits implicitly on MariaDB and MySQL. */
@@ -155,17 +212,13 @@ final class TableJobs {
             throws SQLException, UnsupportedTableException {
         RowMapper mapper = new RowMapper(plan, settings.rules());
         RowInserter inserter = new RowInserter(target, plan.target(), mapper, rejections);
-        try (ChunkPipe pipe = new ChunkPipe(CHUNK_BYTES, chunk -> {
-            table.copiedRows.addAndGet(chunk.size() - (long) inserter.insert(chunk));
-            table.progressed(System.nanoTime());
-        })) {
-            snapshot.scan(plan.source(), line -> {
-                try {
-                    pipe.add(mapper.fromSnapshot(line));
-                } catch (InvalidValueException e) {
-                    rejections.add(mapper.describeSnapshotRow(line), e.getMessage());
-                }
-            });
+        try (ChunkPipe pipe = new ChunkPipe(
+                (int) Math.min(MAX_CHUNK_BYTES, Runtime.getRuntime().maxMemory() / 32 / settings.snapshotThreads()),
+                chunk -> {
+                    table.copiedRows.addAndGet(chunk.size() - (long) inserter.insert(chunk));
+                    table.progressed(System.nanoTime());
+                })) {
+            snapshot.scan(plan.source(), new MappedRows(mapper, rejections, pipe::add));
             pipe.finish();
         }
     }

@@ -5,7 +5,6 @@ import io.millrace.cdc.copy.database.Source;
 import io.millrace.cdc.copy.database.Sql;
 import io.millrace.cdc.copy.database.Target;
 import io.millrace.cdc.copy.plan.CopyText;
-import io.millrace.cdc.copy.plan.InvalidValueException;
 import io.millrace.cdc.copy.plan.Planner;
 import io.millrace.cdc.copy.plan.RowMapper;
 import io.millrace.cdc.copy.plan.Rules;
@@ -201,13 +200,7 @@ public final class Verification {
         }
         RowMapper mapper = new RowMapper(plan, settings.rules());
         Rejections invalid = new Rejections(0, null);
-        RowComparison.Rows source = sink -> snapshot.scan(plan.source(), line -> {
-            try {
-                sink.accept(mapper.fromSnapshot(line));
-            } catch (InvalidValueException e) {
-                invalid.add(mapper.describeSnapshotRow(line), e.getMessage());
-            }
-        });
+        RowComparison.Rows source = sink -> snapshot.scan(plan.source(), new MappedRows(mapper, invalid, sink));
         RowComparison.Result result = new RowComparison(
                         mapper::comparable, line -> mapper.describe(mapper.key(CopyText.decode(line))))
                 .compare(source, sink -> {

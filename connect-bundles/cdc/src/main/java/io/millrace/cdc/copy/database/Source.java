@@ -33,6 +33,9 @@ public interface Source extends AutoCloseable {
 
     List<SourceTable> tables() throws SQLException;
 
+    /** Cheaper than {@link #tables}. */
+    List<TableName> tableNames() throws SQLException;
+
     /** Returns row counts from the server's statistics, by table id. */
     Map<String, Long> estimatedRows() throws SQLException;
 

@@ -100,12 +100,20 @@ public final class Sql implements AutoCloseable {
     }
 
     /**
-     * Whether a retry on a new connection may succeed: the server is down or short of resources, found a deadlock, or a lock was not granted in time.
+     * Whether a retry on a new connection may succeed: the server is down or short of resources, found a deadlock, or
+     * did not grant a lock in time.
      */
     public static boolean isTransient(SQLException e) {
-        return e.getSQLState() == null
-                || e.getSQLState().matches("(08|40|53|57|58|70).*|25006|55P03")
-                || e.getErrorCode() == MYSQL_LOCK_WAIT_TIMEOUT;
+        return e.getSQLState() == null || e.getSQLState().matches("(08|40|53|57|58|70).*|25006") || isLockTimeout(e);
+    }
+
+    public static boolean isLockTimeout(SQLException e) {
+        return "55P03".equals(e.getSQLState()) || e.getErrorCode() == MYSQL_LOCK_WAIT_TIMEOUT;
+    }
+
+    /** Whether the open transaction is lost after an error of {@link #atomically}. */
+    public static boolean isConnectionError(SQLException e) {
+        return e.getSQLState() != null && e.getSQLState().matches("(08|57P).*");
     }
 
     /** Whether the server rejected a row, as opposed to the statement. */

@@ -50,6 +50,12 @@ public interface Target extends AutoCloseable {
     /** Makes statements fail instead of waiting longer for a lock. Call outside a transaction. */
     void limitLockWaits(Duration timeout) throws SQLException;
 
+    /** Lifts that limit from row locks for the rest of the transaction. */
+    default void awaitRowLocks() throws SQLException {}
+
+    /** Lets commits return before they are on disk, if the server can. After a crash it may then lack the last ones. */
+    default void commitAsynchronously() throws SQLException {}
+
     /** Keeps other jobs, also of a node that has lost the copy, from the table until this connection is closed. */
     void reserve(TableName table) throws SQLException;
 

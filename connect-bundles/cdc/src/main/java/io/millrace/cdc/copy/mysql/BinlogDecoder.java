@@ -392,7 +392,8 @@ final class BinlogDecoder {
     }
 
     /**
-     * MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib. The result is cut after more than {@link #MAX_BODY_BYTES}.
+     * MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib.
+     * The result is cut after more than {@link #MAX_BODY_BYTES}.
      */
     private static ByteBuffer inflate(ByteBuffer in) throws SQLException {
         int skipped = 1 + (in.get(in.position()) & 7);

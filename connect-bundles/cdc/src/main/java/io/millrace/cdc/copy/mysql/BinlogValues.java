@@ -26,6 +26,9 @@ import java.util.stream.IntStream;
  */
 final class BinlogValues {
 
+    /** A statement must not exceed max_allowed_packet. */
+    private static final int MAX_CONVERTED_BYTES = 1 << 20;
+
     private static final int[] DIGIT_BYTES = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
     private static final Pattern WORD = Pattern.compile("\\w+");
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
@@ -263,10 +266,26 @@ final class BinlogValues {
             case "ascii" -> new String(bytes, StandardCharsets.US_ASCII);
             default -> null;
         };
-        return western != null && western.indexOf('\uFFFD') < 0
-                ? western
-                : server.text("SELECT CONVERT(_" + column.charset() + " x'"
-                        + HexFormat.of().formatHex(bytes) + "' USING utf8mb4)");
+        return western != null && western.indexOf('\uFFFD') < 0 ? western : convert(bytes, column.charset());
+    }
+
+    private String convert(byte[] bytes, String charset) throws SQLException {
+        String text = null;
+        try {
+            if (bytes.length <= MAX_CONVERTED_BYTES) {
+                text = server.text("SELECT CONVERT(v USING utf8mb4) FROM (SELECT _" + charset + " x'"
+                        + HexFormat.of().formatHex(bytes) + "' AS v) t WHERE NOT (" + ValueKind.losesCharacters("v")
+                        + ")");
+            }
+        } catch (SQLException e) {
+            if (Sql.isTransient(e)) {
+                throw e;
+            }
+        }
+        if (text == null) {
+            throw new IllegalArgumentException("the server cannot convert a value from " + charset);
+        }
+        return text;
     }
 
     static byte[] bytes(ByteBuffer in, int length) {

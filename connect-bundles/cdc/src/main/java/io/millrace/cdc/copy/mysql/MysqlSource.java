@@ -180,6 +180,14 @@ final class MysqlSource implements Source {
     }
 
     @Override
+    public List<TableName> tableNames() throws SQLException {
+        return sql.list(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND"
+                        + " table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')",
+                row -> new TableName("", row.getString(1)));
+    }
+
+    @Override
     public Map<String, Long> estimatedRows() throws SQLException {
         Map<String, Long> rows = new HashMap<>();
         sql.each(
@@ -196,20 +204,14 @@ final class MysqlSource implements Source {
     @Override
     public Snapshot snapshot(Predicate<TableName> wanted, Duration timeout) throws SQLException {
         sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        sql.execute("SET lock_wait_timeout = " + timeout.toSeconds());
         if (engine == Engine.MARIADB) {
             sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
             List<String> status = sql.list("SHOW STATUS LIKE 'binlog_snapshot_%'", row -> row.getString(2));
             return new MysqlSnapshot(position(status.get(0), Long.parseLong(status.get(1))));
         }
         // MySQL does not report a snapshot's position, so writes must be blocked while the position is read.
-        List<TableName> locked = sql
-                .list(
-                        "SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND"
-                                + " table_type = 'BASE TABLE'",
-                        row -> new TableName("", row.getString(1)))
-                .stream()
-                .filter(wanted)
-                .toList();
+        List<TableName> locked = tableNames().stream().filter(wanted).toList();
         try (Sql locks = database.connect(connections)) {
             if (!locked.isEmpty()) {
                 locks.execute("SET lock_wait_timeout = 3");
@@ -352,7 +354,13 @@ final class MysqlSource implements Source {
         @Override
         public void scan(SourceTable table, RowSink rows) throws SQLException {
             TableScan scan = new TableScan();
-            table.columns().forEach(column -> scan.add(column.name(), column.type(), column.baseType()));
+            for (SourceTable.Column column : table.columns()) {
+                scan.add(column.name(), column.type(), column.baseType());
+                if (ValueKind.of(column.baseType()) == ValueKind.TEXT
+                        && !ValueKind.isAlwaysUnicode(column.collation())) {
+                    scan.requireUnicode(column.name());
+                }
+            }
             scan.run(sql, table.name(), "", rows);
         }
 

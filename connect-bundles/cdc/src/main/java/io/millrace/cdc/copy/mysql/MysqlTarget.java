@@ -69,12 +69,12 @@ final class MysqlTarget implements Target {
 
     @Override
     public void dryRunStateTables() throws SQLException {
-        rehearse("(id int PRIMARY KEY)");
+        createAndDrop("(id int PRIMARY KEY)");
     }
 
-    private void rehearse(String columns) throws SQLException {
-        sql.execute("CREATE TEMPORARY TABLE millrace_copy_rehearsal " + columns + tableOptions);
-        sql.execute("DROP TEMPORARY TABLE millrace_copy_rehearsal");
+    private void createAndDrop(String columns) throws SQLException {
+        sql.execute("CREATE TEMPORARY TABLE millrace_copy_dry_run " + columns + tableOptions);
+        sql.execute("DROP TEMPORARY TABLE millrace_copy_dry_run");
     }
 
     @Override
@@ -87,7 +87,7 @@ final class MysqlTarget implements Target {
 
     @Override
     public List<String> dryRun(TargetTable table) throws SQLException {
-        rehearse(columns(table));
+        createAndDrop(columns(table));
         return List.of();
     }
 

@@ -65,6 +65,17 @@ enum ValueKind {
         };
     }
 
+    /** Whether all bytes of the collation's character set have a Unicode character. */
+    static boolean isAlwaysUnicode(String collation) {
+        return collation == null || collation.startsWith("utf8") || collation.startsWith("latin1");
+    }
+
+    /** Returns a condition that is true if the conversion to Unicode replaces a part of the text with {@code ?}. */
+    static String losesCharacters(String text) {
+        return "CHAR_LENGTH(REPLACE(" + text + ", '?', '')) <> CHAR_LENGTH(REPLACE(CONVERT(" + text
+                + " USING utf16), '?', ''))";
+    }
+
     String read(ResultSet row, int column) throws SQLException {
         if (this == BINARY || this == INET6) {
             byte[] bytes = row.getBytes(column);

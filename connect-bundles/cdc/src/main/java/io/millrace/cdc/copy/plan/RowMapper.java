@@ -26,6 +26,7 @@ public final class RowMapper {
                     rules.replaceInvalidValues()
                             && !plan.target().key().contains(columns.get(i).name()));
         }
+
         this.verbatim = columns.size() == masks.size()
                 && columns.stream()
                         .allMatch(column -> column.conversion() == Conversion.NONE
@@ -36,6 +37,19 @@ public final class RowMapper {
     public byte[] fromSnapshot(byte[] line) throws InvalidValueException {
         RowLimit.check(line);
         return verbatim ? line : CopyText.encode(convert(masked(line)));
+    }
+
+    /** Throws unless a row may be copied although the server has replaced characters of this source column. */
+    public void requireReplaceable(int position) throws InvalidValueException {
+        for (int i = 0; i < columns.size(); i++) {
+            TargetTable.Column column = columns.get(i);
+            if (column.position() == position && column.mask().isEmpty() && !replacesInvalidValues.get(i)) {
+                throw new InvalidValueException(
+                        "column " + column.name() + ": it has bytes that its character set does not define; correct"
+                                + " the row, or set on.invalid.value=replace if the column is not in"
+                                + " the key");
+            }
+        }
     }
 
     /** @param source already masked */

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -55,7 +56,8 @@ public record Rules(
 
     /**
      * @return one mask for each column
-     * @throws UnsupportedTableException if a hidden column or its table may have been renamed, and would be copied unmasked
+     * @throws UnsupportedTableException if a hidden column or its table may have been renamed, and would be copied
+     *     unmasked
      */
     public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames)
             throws UnsupportedTableException {
@@ -146,6 +148,23 @@ public record Rules(
                 .forEach(rule ->
                         unmatched.add("the rule for the column " + rule + ": the source has no table " + rule.table()));
         return unmatched;
+    }
+
+    public boolean hidesColumns() {
+        return columns.stream().anyMatch(ColumnRule::hides);
+    }
+
+    /**
+     * If a table with a hidden column is gone, it may have been renamed together with that column.
+     *
+     * @return why tables with a new name or new columns must not be copied; empty if they may
+     */
+    public Optional<String> missingHiddenColumn(List<TableName> all) {
+        return orphans(all).stream()
+                .filter(ColumnRule::hides)
+                .findFirst()
+                .map(rule -> "the table of the hidden column " + rule + " is gone, so a new or altered table may have"
+                        + " that column under another name; correct exclude.columns or mask.columns");
     }
 
     private List<ColumnRule> orphans(List<TableName> all) {

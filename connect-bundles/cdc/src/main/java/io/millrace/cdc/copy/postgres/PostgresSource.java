@@ -59,6 +59,11 @@ final class PostgresSource implements Source {
                     "pg_auth_members")
             .map(catalog -> "(SELECT count(*) || ':' || coalesce(sum(xmin::text::bigint), 0) FROM " + catalog + ")")
             .collect(Collectors.joining(" || ' ' || ", "SELECT ", ""));
+    private static final String OBVIOUS_IDENTITY = """
+        SELECT 1 FROM pg_class c WHERE c.oid = ?::oid AND (c.relreplident = 'f' OR c.relreplident = 'd'
+          AND EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate AND indisvalid)
+          AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> ''))\
+        """;
     private static final String COUNTERS =
             """
             SELECT s.seqrelid::regclass::text, n.nspname, ' AS ' || format_type(s.seqtypid, NULL) || %s, d.refobjid, a.attname, d.deptype = 'i'
@@ -155,6 +160,14 @@ final class PostgresSource implements Source {
     }
 
     @Override
+    public List<TableName> tableNames() throws SQLException {
+        return sql.list(
+                "SELECT n.nspname, c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
+                        + " WHERE c.relkind IN ('r', 'p') AND " + PostgresCatalog.USER_SCHEMAS,
+                row -> new TableName(row.getString(1), row.getString(2)));
+    }
+
+    @Override
     public Map<String, Long> estimatedRows() throws SQLException {
         Map<String, Long> rows = new HashMap<>();
         sql.each(
@@ -177,11 +190,12 @@ final class PostgresSource implements Source {
               AND ? <> EXISTS (SELECT FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE r.prrelid = c.oid AND p.pubname = ?)\
             """, Long.parseLong(tableId), published, name);
         if (table != null) {
-            sql.execute("ALTER PUBLICATION " + name + (published ? " ADD" : " DROP") + " TABLE ONLY " + table);
+            sql.execute("SET LOCAL lock_timeout = '10s'; ALTER PUBLICATION " + name + (published ? " ADD" : " DROP")
+                    + " TABLE ONLY " + table);
         }
     }
 
-    /** Undoes what somebody has altered in the publication, because it would hide changes. */
+    /** Undoes alterations of the publication that would hide changes. */
     private void removeFilters(String tableId) throws SQLException {
         if (sql.text(
                         "SELECT 1 FROM pg_publication WHERE pubname = ? AND (pubviaroot OR NOT (pubinsert AND"
@@ -203,6 +217,9 @@ final class PostgresSource implements Source {
 
     /** Publishing a table without a replica identity would make the server reject its updates and deletes. */
     private boolean hasIdentity(String tableId) throws SQLException {
+        if (sql.text(OBVIOUS_IDENTITY, Long.parseLong(tableId)) != null) {
+            return true;
+        }
         for (SourceTable table : PostgresCatalog.read(sql, name, tableId, false)) {
             if (table.hasRows() && table.identity().isEmpty()) {
                 if (!database.setsReplicaIdentity) {
@@ -231,7 +248,7 @@ final class PostgresSource implements Source {
                 created.next();
                 sql.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT "
                         + engine().literal(created.getString("snapshot_name")));
-                sql.execute("SAVEPOINT unlocked");
+                sql.execute("SET LOCAL lock_timeout = " + timeout.toMillis() + "; SAVEPOINT unlocked");
                 return new PostgresSnapshot(LogSequenceNumber.valueOf(created.getString("consistent_point"))
                         .asLong());
             } catch (SQLException e) {

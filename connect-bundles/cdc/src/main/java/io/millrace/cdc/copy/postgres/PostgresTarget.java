@@ -77,7 +77,7 @@ final class PostgresTarget implements Target {
     @Override
     public void dryRunStateTables() throws SQLException {
         try {
-            createStateTable(stateTable("rehearsal"), "id int");
+            createStateTable(stateTable("dry_run"), "id int");
         } finally {
             sql.connection().rollback();
         }
@@ -106,6 +106,17 @@ final class PostgresTarget implements Target {
     @Override
     public void limitLockWaits(Duration timeout) throws SQLException {
         sql.execute("SET lock_timeout = " + timeout.toMillis());
+        commit();
+    }
+
+    @Override
+    public void awaitRowLocks() throws SQLException {
+        sql.execute("SET LOCAL lock_timeout = 0");
+    }
+
+    @Override
+    public void commitAsynchronously() throws SQLException {
+        sql.execute("SET synchronous_commit = off");
         commit();
     }
 
