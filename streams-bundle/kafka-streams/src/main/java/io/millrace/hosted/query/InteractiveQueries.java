@@ -103,7 +103,7 @@ public final class InteractiveQueries {
     @SuppressWarnings("unchecked") // An iterator is replaced by one with the same interface.
     private static <R> QueryResult<R> queryOnTaskThread(StateQueryRequest<R> request, TaskThreadProxy thread) {
         StorePartition partition = thread.partition();
-        Position position = new TaskView(partition.task().orElseThrow().task()).position();
+        Position position = new TaskView(partition.task().orElseThrow().task()).position(partition.store());
         PositionBound bound = request.isRequireActive() ? PositionBound.unbounded() : request.getPositionBound();
         QueryResult<R> result = StoreQueryUtils.isPermitted(position, bound, partition.partition())
                 ? partition

@@ -1,5 +1,6 @@
 package io.millrace.hosted.task;
 
+import io.millrace.hosted.store.HeapStore;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.Task;
 import java.util.Map;
@@ -9,6 +10,7 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.query.Position;
+import org.apache.kafka.streams.state.internals.WrappedStateStore;
 
 /** The parts of a restored {@link TopologyFlow} task that queries need. */
 public record TaskView(Task task) {
@@ -31,12 +33,18 @@ public record TaskView(Task task) {
         return context().metrics().metrics();
     }
 
-    /** Returns the last input offsets that the stores reflect. Call it on the task's thread. */
-    public Position position() {
+    /**
+     * Returns the last input offsets that queries of the store reflect. Call it on the task's thread. Kafka's own window
+     * and session stores answer without their cache, so they reflect only the last commit.
+     */
+    public Position position(StateStore store) {
+        boolean isOnHeap =
+                store instanceof WrappedStateStore<?, ?, ?> metered && metered.wrapped() instanceof HeapStore;
         Position position = Position.emptyPosition();
         for (InputPartition input : task.inputs()) {
-            if (input.position() > 0) {
-                position.withComponent(input.topic(), input.partition(), input.position() - 1);
+            long next = isOnHeap ? input.position() : ((TopicInput) input).committedPosition();
+            if (next > 0) {
+                position.withComponent(input.topic(), input.partition(), next - 1);
             }
         }
         return position;

@@ -41,6 +41,7 @@ final class TopicInput extends InputPartition {
     private final boolean usesRecordTime;
     private final Sensor droppedRecordsSensor;
     private long partitionTime = -1;
+    private long committedPosition;
     private boolean deserializationFailed;
 
     private Object key;
@@ -63,6 +64,15 @@ final class TopicInput extends InputPartition {
         this.extractor = source.timestampExtractor() != null ? source.timestampExtractor() : config.timestampExtractor;
         this.usesRecordTime = RECORD_TIME_EXTRACTORS.contains(extractor.getClass());
         this.droppedRecordsSensor = droppedRecordsSensor;
+    }
+
+    void committed() {
+        committedPosition = position();
+    }
+
+    /** Returns the position at the last commit, or 0 before the first. */
+    long committedPosition() {
+        return committedPosition;
     }
 
     void partitionTime(long committed) {

@@ -331,6 +331,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     @Override
     public void committed() {
         context.committed();
+        inputs.forEach(TopicInput::committed);
         readFromStart = readFromStart || inputs.stream().allMatch(InputPartition::isReadFromStart);
     }
 
