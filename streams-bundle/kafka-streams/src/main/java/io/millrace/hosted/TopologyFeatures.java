@@ -28,14 +28,19 @@ final class TopologyFeatures {
     private final ProcessorTopology topology;
     private final List<Feature> features = new ArrayList<>();
 
-    private TopologyFeatures(InternalTopologyBuilder builder) {
+    private TopologyFeatures(InternalTopologyBuilder builder, ProcessorTopology topology) {
         this.builder = builder;
-        this.topology = builder.buildTopology();
+        this.topology = topology;
     }
 
     /** Instantiates the processors and stores, but does not initialize them. */
     static List<Feature> of(InternalTopologyBuilder builder) {
-        TopologyFeatures found = new TopologyFeatures(builder);
+        return of(builder, builder.buildTopology());
+    }
+
+    /** @param topology the whole topology, built by the builder */
+    static List<Feature> of(InternalTopologyBuilder builder, ProcessorTopology topology) {
+        TopologyFeatures found = new TopologyFeatures(builder, topology);
         found.addGlobalStores();
         found.topology.stateStores().forEach(found::addStore);
         found.topology.processors().forEach(found::addNode);
@@ -117,7 +122,10 @@ final class TopologyFeatures {
     /** Returns the top-level class for one of Kafka's processors, and the interface for one of the program. */
     private static String processorType(Object processor, String api) {
         Class<?> type = processor.getClass().getNestHost();
-        return type.getName().startsWith("org.apache.kafka.streams.") ? type.getSimpleName() : "custom " + api;
+        // A program may use Kafka's package names too, as Kafka's own examples do.
+        boolean isKafkas = type.getName().startsWith("org.apache.kafka.streams.")
+                && type.getClassLoader() == ProcessorNode.class.getClassLoader();
+        return isKafkas ? type.getSimpleName() : "custom " + api;
     }
 
     private void addSubscriptions() {
