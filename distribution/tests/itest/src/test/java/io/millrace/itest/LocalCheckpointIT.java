@@ -116,6 +116,27 @@ class LocalCheckpointIT {
         assertThat(log("data")).contains("but the committed state ends at offset");
     }
 
+    @Test
+    void aJoiningNodeWarmsUpItsShardsBeforeItTakesThemOver() throws Exception {
+        CountingJob job = new CountingJob(24_000);
+        start();
+        CountingJob.install(node, directory, 6);
+        CountingJob.create(node, "millrace");
+        job.produce(node, 24_000);
+        job.assertExact(node);
+
+        try (Millrace second = Millrace.start(directory.resolve("second"), "--join", node.bootstrap())) {
+            second.await("three shards to move", CountingJob.LIMIT, () -> {
+                job.produce(node, 100);
+                return count(log("second"), "is running: 1 tasks") == 3;
+            });
+            job.produce(node, 24_000);
+            job.assertExact(node);
+            assertThat(count(log("second"), "from its checkpoint")).isGreaterThanOrEqualTo(3);
+            assertThat(log("second")).doesNotContain("discarding", "cannot warm up");
+        }
+    }
+
     /** Returns the log of all runs of the node with that data directory. */
     private String log(String data) {
         try {

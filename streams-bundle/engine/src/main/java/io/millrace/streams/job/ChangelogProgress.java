@@ -12,6 +12,15 @@ interface ChangelogProgress {
     /** Returns the offset after the last record that the store reflects. It is valid only directly after a commit. */
     long offset() throws InterruptedException;
 
+    /** The progress of a store that is only restored. */
+    record Fixed(long offset) implements ChangelogProgress {
+
+        @Override
+        public long bytes() {
+            return 0;
+        }
+    }
+
     /** The progress of a table whose source topic serves as its changelog. */
     record OfSource(InputPartition input, long restoredOffset) implements ChangelogProgress {
 

@@ -25,6 +25,7 @@ final class ClusterWatcher implements AutoCloseable {
         this.restJobs = restJobs;
         this.placement = placement;
         this.subscription = cluster.onChange(changes::release);
+        placement.onReadinessChange(changes::release);
     }
 
     static ClusterWatcher start(Cluster cluster, Jobs jobs, RestJobRegistry restJobs, ShardPlacement placement) {

@@ -106,6 +106,11 @@ final class JobRun extends Run {
         }
     }
 
+    /** Starts to build the local checkpoints of this run's shard, instead of running it. */
+    ShardWarmUp warmUp() {
+        return new ShardWarmUp(spec.name(), flow, share, loader, logs, checkpoints).start();
+    }
+
     /** One life of the workers. @return why it failed; empty if it was told to stop, or its topics changed */
     @Override
     Optional<Throwable> attempt() throws InterruptedException {

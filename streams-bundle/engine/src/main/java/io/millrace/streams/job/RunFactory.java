@@ -172,6 +172,7 @@ record RunFactory(
                         flow,
                         logs,
                         () -> placement.assignedShards(job.assignedAs(), sharded),
+                        placement.incomingShards(job.assignedAs()),
                         shardFactory)
                 : unsharded;
     }

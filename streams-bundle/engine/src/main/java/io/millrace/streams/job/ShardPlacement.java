@@ -8,6 +8,7 @@ import io.millrace.streams.shard.ShardAssignor.Demand;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
@@ -29,6 +31,12 @@ final class ShardPlacement {
 
     static final String LEADER_ROLE = "streams";
     private static final String ASSIGNMENTS = "job-places";
+
+    /** The balanced assignment of each job that has not reached it yet, in the format of {@link #ASSIGNMENTS}. */
+    private static final String TARGETS = "job-targets";
+
+    /** For each node, one line {@code SHARD_NUMBER JOB_NAME} per incoming shard that it has warmed up. */
+    private static final String READY = "job-ready-shards";
     /**
      * The kind of metadata value by which a node registers as a worker. The value is {@link #WORKER_MARKER}, followed
      * by one
@@ -36,7 +44,7 @@ final class ShardPlacement {
      */
     private static final String WORKERS = "job-workers";
 
-    private static final String WORKER_MARKER = "shares";
+    private static final String WORKER_MARKER = "shares warm-up";
     /** Six shards divide evenly among two, three or six nodes. Each shard commits its own transactions. */
     private static final int MIN_SHARDS = 6;
 
@@ -51,6 +59,16 @@ final class ShardPlacement {
     private final IntSupplier id;
     /** The last known id of this node. */
     private final AtomicInteger lastNodeId = new AtomicInteger(-1);
+
+    /** The incoming shards that each run is ready for. A job has several runs if it starts several applications. */
+    private final Map<IncomingShards, Readiness> ready = new ConcurrentHashMap<>();
+
+    private record Readiness(String job, Set<Shard> shards) {}
+
+    private volatile Runnable readinessListener = () -> {};
+
+    /** Whether this node has run all jobs alone, and has not assigned shards since. */
+    private volatile boolean ranAlone;
 
     /** @param id returns this node's id, or a negative number while the node is not in a cluster */
     ShardPlacement(Cluster cluster, IntSupplier id) {
@@ -77,6 +95,7 @@ final class ShardPlacement {
         if (cluster.isShared()) {
             return liveNodes().contains(nodeId()) ? Mode.SHARDED : previous;
         }
+        ranAlone = isLeader;
         return isLeader ? Mode.STANDALONE : Mode.NONE;
     }
 
@@ -148,15 +167,102 @@ final class ShardPlacement {
                         .map(Job::spec)
                         .map(spec -> "\n" + shardCount(spec) + " " + spec.name())
                         .collect(Collectors.joining("", WORKER_MARKER, "")));
+        put(READY, Integer.toString(nodeId()), readyShards());
         if (!cluster.has(LEADER_ROLE)) {
             return;
         }
-        Map<String, List<Integer>> previous = new TreeMap<>();
-        cluster.values(ASSIGNMENTS).forEach((job, nodes) -> previous.put(job, parseNodeIds(nodes)));
-        Map<String, List<Integer>> next = ShardAssignor.assign(previous, demands(restJobs));
-        next.forEach((job, nodes) ->
-                put(ASSIGNMENTS, job, nodes.stream().map(String::valueOf).collect(Collectors.joining(","))));
-        previous.keySet().stream().filter(job -> !next.containsKey(job)).forEach(job -> put(ASSIGNMENTS, job, ""));
+        Map<String, Demand> demands = demands(restJobs);
+        Map<String, List<Integer>> owners = nodeIds(ASSIGNMENTS);
+        if (ranAlone) {
+            // This node has the state of all jobs, so the other nodes must warm up before they take shards.
+            demands.forEach((job, demand) -> owners.putIfAbsent(job, Collections.nCopies(demand.shards(), nodeId())));
+        }
+        Map<String, List<Integer>> previousTargets = new TreeMap<>(owners);
+        previousTargets.putAll(nodeIds(TARGETS));
+        Map<String, List<Integer>> targets = ShardAssignor.assign(previousTargets, demands);
+        targets.forEach((job, target) -> {
+            List<Integer> next = ShardAssignor.move(
+                    owners.getOrDefault(job, List.of()),
+                    target,
+                    demands.get(job),
+                    number -> isReady(target.get(number), job, number));
+            put(ASSIGNMENTS, job, format(next));
+            put(TARGETS, job, next.equals(target) ? "" : format(target));
+        });
+        previousTargets.keySet().stream()
+                .filter(job -> !targets.containsKey(job))
+                .forEach(job -> {
+                    put(ASSIGNMENTS, job, "");
+                    put(TARGETS, job, "");
+                });
+        ranAlone = false;
+    }
+
+    private Map<String, List<Integer>> nodeIds(String kind) {
+        Map<String, List<Integer>> nodeIds = new TreeMap<>();
+        cluster.values(kind).forEach((job, nodes) -> nodeIds.put(job, parseNodeIds(nodes)));
+        return nodeIds;
+    }
+
+    private static String format(List<Integer> nodeIds) {
+        return nodeIds.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    /** Lists the shards that all runs of their job are ready for. */
+    private String readyShards() {
+        Map<String, Set<Shard>> byJob = new TreeMap<>();
+        ready.values()
+                .forEach(run -> byJob.computeIfAbsent(run.job(), _ -> new TreeSet<>(run.shards()))
+                        .retainAll(run.shards()));
+        return byJob.entrySet().stream()
+                .flatMap(job -> job.getValue().stream().map(shard -> shard.number() + " " + job.getKey()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** A node of an older release does not warm up, and counts as ready. */
+    private boolean isReady(int node, String job, int shard) {
+        List<String> registration = lines(WORKERS, node);
+        return !registration.contains(WORKER_MARKER) || lines(READY, node).contains(shard + " " + job);
+    }
+
+    private List<String> lines(String kind, int node) {
+        byte[] value = cluster.values(kind).get(Integer.toString(node));
+        return value == null ? List.of() : text(value).lines().toList();
+    }
+
+    /** Returns a view of the shards that are about to move to this node. */
+    IncomingShards incomingShards(String job) {
+        return new IncomingShards() {
+            @Override
+            public Set<Shard> get() {
+                List<Integer> owners = parseNodeIds(cluster.values(ASSIGNMENTS).get(job));
+                List<Integer> targets = parseNodeIds(cluster.values(TARGETS).get(job));
+                int node = nodeId();
+                return IntStream.range(0, owners.size() == targets.size() ? targets.size() : 0)
+                        .filter(number -> targets.get(number) == node && owners.get(number) != node)
+                        .mapToObj(number -> new Shard(number, targets.size()))
+                        .collect(Collectors.toSet());
+            }
+
+            @Override
+            public void setReady(Set<Shard> shards) {
+                Readiness next = new Readiness(job, Set.copyOf(shards));
+                if (!next.equals(ready.put(this, next))) {
+                    readinessListener.run();
+                }
+            }
+
+            @Override
+            public void close() {
+                ready.remove(this);
+                readinessListener.run();
+            }
+        };
+    }
+
+    /** Sets the listener that must call {@link #registerAndAssign}, because this node is ready for other shards. */
+    void onReadinessChange(Runnable listener) {
+        readinessListener = listener;
     }
 
     /**

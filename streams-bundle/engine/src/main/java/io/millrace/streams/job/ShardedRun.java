@@ -6,6 +6,8 @@ import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.shard.Shard;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,11 @@ final class ShardedRun extends Run {
     private final Supplier<Optional<Set<Shard>>> assignment;
     private final Function<Shard, JobRun> shardFactory;
     private final Map<Shard, JobRun> shards = new ConcurrentSkipListMap<>();
+    private final IncomingShards incoming;
+
+    /** Only the thread that applies the assignment uses it. */
+    private final Map<Shard, ShardWarmUp> warmUps = new HashMap<>();
+
     private final Semaphore changes = new Semaphore(0);
     private volatile boolean abandoned;
 
@@ -42,12 +49,14 @@ final class ShardedRun extends Run {
             Flow flow,
             LocalLogs logs,
             Supplier<Optional<Set<Shard>>> assignment,
+            IncomingShards incoming,
             Function<Shard, JobRun> shardFactory) {
         super(spec, counters);
         this.definition = definition;
         this.flow = flow;
         this.logs = logs;
         this.assignment = assignment;
+        this.incoming = incoming;
         this.shardFactory = shardFactory;
     }
 
@@ -80,11 +89,17 @@ final class ShardedRun extends Run {
                 changes.drainPermits();
             }
         } finally {
+            incoming.close();
+            warmUps.values().forEach(ShardWarmUp::cancel);
             shards.values().forEach(abandoned ? Run::abandon : Run::endSoon);
             for (JobRun shard : shards.values()) {
                 shard.stop();
             }
             shards.clear();
+            for (ShardWarmUp warmUp : warmUps.values()) {
+                warmUp.join();
+            }
+            warmUps.clear();
         }
         return Optional.empty();
     }
@@ -96,8 +111,9 @@ final class ShardedRun extends Run {
         shards.values().removeIf(run -> run.isStopping() && run.hasEnded());
         Optional<String> waitReason = waitReason();
         int maxTasks = waitReason.isPresent() ? 0 : maxTaskCount();
+        warmUpIncoming(maxTasks);
         for (Shard shard : assigned) {
-            if (shard.number() < maxTasks && !shards.containsKey(shard)) {
+            if (shard.number() < maxTasks && !shards.containsKey(shard) && !warmUps.containsKey(shard)) {
                 JobRun created = shardFactory.apply(shard);
                 shards.put(shard, created);
                 created.start();
@@ -109,6 +125,28 @@ final class ShardedRun extends Run {
                         currentAssignment.isEmpty()
                                 ? new Status(JobState.STARTING, "")
                                 : new Status(JobState.ELSEWHERE, "the job runs on other nodes"));
+    }
+
+    private void warmUpIncoming(int maxTasks) {
+        Set<Shard> wanted = incoming.get();
+        warmUps.forEach((shard, warmUp) -> {
+            if (!wanted.contains(shard)) {
+                warmUp.cancel();
+            }
+        });
+        warmUps.values().removeIf(warmUp -> warmUp.isCancelled() && warmUp.hasEnded());
+        Set<Shard> ready = new HashSet<>();
+        for (Shard shard : wanted) {
+            // DSL jobs have no local checkpoints, and a shard that is still running here has current ones.
+            if (!(definition instanceof Definition.Hosted) || shard.number() >= maxTasks || shards.containsKey(shard)) {
+                ready.add(shard);
+            } else if (warmUps.computeIfAbsent(
+                            shard, _ -> shardFactory.apply(shard).warmUp())
+                    .hasEnded()) {
+                ready.add(shard);
+            }
+        }
+        incoming.setReady(ready);
     }
 
     private Optional<String> waitReason() {

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * A sticky assignor of job shards to nodes. It spreads each job's shards evenly, and moves a shard only to restore the
@@ -46,6 +48,26 @@ public final class ShardAssignor {
                 (job, demand) -> assignor.retainPrevious(job, previous.getOrDefault(job, List.of()), demand));
         assignable.forEach(assignor::balance);
         return assignor.assignment;
+    }
+
+    /**
+     * Moves a job's shards towards their target assignment. A shard stays with an eligible owner until its target is
+     * ready for it.
+     *
+     * @param owners  the current node of each shard
+     * @param targets the job's part of the result of {@link #assign}
+     * @param isReady whether the target of the shard with that number has warmed up its state
+     * @return the next node of each shard
+     */
+    public static List<Integer> move(List<Integer> owners, List<Integer> targets, Demand demand, IntPredicate isReady) {
+        if (owners.size() != targets.size()) {
+            return targets;
+        }
+        return IntStream.range(0, targets.size())
+                .mapToObj(number -> demand.nodes().contains(owners.get(number)) && !isReady.test(number)
+                        ? owners.get(number)
+                        : targets.get(number))
+                .toList();
     }
 
     private void retainPrevious(String job, List<Integer> previous, Demand demand) {

@@ -84,6 +84,7 @@ class LateRecordsTest {
                     flow,
                     broker.logs(),
                     () -> Optional.of(Set.of(Shard.ALL)),
+                    IncomingShards.NONE,
                     shard -> new JobRun(
                             spec,
                             definition,

@@ -68,6 +68,7 @@ class ShardHandoverTest {
                     flow,
                     broker.logs(),
                     () -> Optional.of(assigned),
+                    IncomingShards.NONE,
                     shard -> new JobRun(
                             spec,
                             definition,

@@ -6,13 +6,18 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.streams.job.ShardPlacement.Mode;
 import io.millrace.streams.shard.Shard;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShardPlacementTest {
@@ -77,12 +82,105 @@ class ShardPlacementTest {
         return new ShardPlacement(new View(this, node), () -> node);
     }
 
-    /** Runs two rounds: all live nodes register in the first, so the leader assigns to all of them in the second. */
+    /** Runs three rounds: the nodes register, the leader sets targets that they are ready for, and the shards move. */
     private void assign(List<JobSpec> restJobs, Map<Integer, JobSpec> files) {
-        for (int round = 0; round < 2; round++) {
-            live.forEach(node -> placement(node)
-                    .registerAndAssign(
-                            restJobs, files.containsKey(node) ? List.of(new Job(files.get(node), true)) : List.of()));
+        for (int round = 0; round < 3; round++) {
+            for (int node : live) {
+                ShardPlacement placement = placement(node);
+                for (String job : List.of("made", "wide")) {
+                    IncomingShards incoming = placement.incomingShards(job);
+                    incoming.setReady(incoming.get());
+                }
+                placement.registerAndAssign(
+                        restJobs, files.containsKey(node) ? List.of(new Job(files.get(node), true)) : List.of());
+            }
+        }
+    }
+
+    @Test
+    void theFirstNodeKeepsEachShardUntilTheJoiningNodeHasWarmedItUp() {
+        shared = false;
+        live.add(1);
+        ShardPlacement first = placement(1);
+        first.mode(Mode.NONE);
+        shared = true;
+        live.add(2);
+        ShardPlacement second = placement(2);
+        second.registerAndAssign(List.of(REST_JOB), List.of());
+        first.registerAndAssign(List.of(REST_JOB), List.of());
+        assertThat(shardsOf(1, "made")).hasSize(6);
+        IncomingShards incoming = second.incomingShards("made");
+        assertThat(incoming.get()).hasSize(3);
+
+        Set<Shard> warm = Set.of(incoming.get().iterator().next());
+        incoming.setReady(warm);
+        second.registerAndAssign(List.of(REST_JOB), List.of());
+        first.registerAndAssign(List.of(REST_JOB), List.of());
+        assertThat(shardsOf(2, "made")).isEqualTo(warm);
+        assertThat(incoming.get()).hasSize(2);
+
+        live.remove(1);
+        second.registerAndAssign(List.of(REST_JOB), List.of());
+        assertThat(shardsOf(2, "made")).as("after the owner has failed").hasSize(6);
+        assertThat(incoming.get()).isEmpty();
+    }
+
+    @Test
+    void aNodeOfAnOlderReleaseGetsItsShardsWithoutAWarmUp() {
+        live.add(1);
+        assign(List.of(REST_JOB), Map.of());
+        live.add(2);
+        values.get("job-workers").put("2", "shares".getBytes(StandardCharsets.UTF_8));
+
+        placement(1).registerAndAssign(List.of(REST_JOB), List.of());
+
+        assertThat(shardsOf(2, "made")).hasSize(3);
+    }
+
+    /** Nodes fail, return, finish warm-ups and synchronize in a random order. */
+    @Tag(Suite.SEEDED)
+    @Test
+    void aShardLeavesALiveNodeOnlyForOneThatReportedItWarmAndEndsUpBalanced() {
+        Random random = new Random(Seed.get());
+        for (int run = 0; run < Seed.count(30); run++) {
+            values.clear();
+            live.addAll(Set.of(1, 2, 3));
+            assign(List.of(REST_JOB), Map.of());
+            Map<Integer, ShardPlacement> nodes = Map.of(1, placement(1), 2, placement(2), 3, placement(3));
+            Map<Integer, Set<Shard>> warmed = Map.of(1, new HashSet<>(), 2, new HashSet<>(), 3, new HashSet<>());
+            Map<Integer, IncomingShards> runs = new HashMap<>();
+            for (int step = 0; step < 100; step++) {
+                int node = 1 + random.nextInt(3);
+                if (!live.contains(node) || live.size() > 1 && random.nextInt(6) == 0) {
+                    if (!live.add(node)) {
+                        live.remove(node);
+                    }
+                    continue;
+                }
+                IncomingShards incoming =
+                        runs.computeIfAbsent(node, _ -> nodes.get(node).incomingShards("made"));
+                warmed.get(node).retainAll(incoming.get());
+                incoming.get().stream()
+                        .sorted()
+                        .filter(_ -> random.nextInt(3) == 0)
+                        .forEach(warmed.get(node)::add);
+                incoming.setReady(warmed.get(node));
+                Set<Shard> running = new HashSet<>();
+                Map<Integer, Set<Shard>> before = new HashMap<>();
+                live.forEach(other -> before.put(other, shardsOf(other, "made")));
+                before.values().forEach(running::addAll);
+
+                nodes.get(node).registerAndAssign(List.of(REST_JOB), List.of());
+
+                for (int other : live) {
+                    Set<Shard> taken = new HashSet<>(shardsOf(other, "made"));
+                    taken.removeAll(before.get(other));
+                    taken.retainAll(running);
+                    assertThat(warmed.get(other).containsAll(taken)).isTrue();
+                }
+            }
+            assign(List.of(REST_JOB), Map.of());
+            live.forEach(node -> assertThat(shardsOf(node, "made")).hasSize(6 / live.size()));
         }
     }
 
