@@ -5,6 +5,7 @@ import io.millrace.api.job.ProgramLife;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.hosted.task.Failure;
+import io.millrace.streams.heap.HeapGuard;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
@@ -51,9 +52,10 @@ final class StreamsLife implements ProgramLife {
         instances.configure(settings.job(), properties);
         KafkaClientSupplier clients = code.clientSupplier().orElseGet(() -> properties.containsKey(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG)
                 ? new StreamsConfig(properties).getKafkaClientSupplier() : new InProcessClientSupplier(logs, settings.job(), instances));
-        KafkaStreams streams = new KafkaStreams(topology, properties, clients);
+        KafkaStreams streams = new KafkaStreams(topology, properties, clients, GuardedTime.of(settings.job()));
         StreamsLife life = new StreamsLife(settings.job(), streams, code.loader(), instances.onNodeLoss(() -> EarlierLife.endAll(settings, instances)));
         streams.setUncaughtExceptionHandler(e -> {
+            HeapGuard.get().onFailure(e);
             life.failure.compareAndSet(null, new Failure(e));
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });

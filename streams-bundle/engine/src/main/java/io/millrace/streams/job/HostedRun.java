@@ -66,7 +66,7 @@ final class HostedRun extends Run {
 
     private Optional<Throwable> observe(ProgramLife begun) throws InterruptedException {
         long seenAt = System.nanoTime();
-        while (!stop.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+        while (!stop.await(LOOK_MILLIS, TimeUnit.MILLISECONDS) && !heap.isStopped()) {
             Optional<Throwable> failure = begun.failure();
             if (failure.isPresent()) {
                 return failure;
@@ -77,7 +77,13 @@ final class HostedRun extends Run {
                 case RUNNING -> JobState.RUNNING;
             }, "");
             long now = System.nanoTime();
-            Figures next = begun.figures();
+            Figures next;
+            try {
+                next = begun.figures();
+            } catch (OutOfMemoryError e) {
+                // Any job may have caused it. That one's thread fails next.
+                continue;
+            }
             counters.processed(next.processed() - figures.processed(), 0, next.dropped() - figures.dropped());
             rate = (next.processed() - figures.processed()) * 1e9 / (now - seenAt);
             figures = next;
@@ -98,6 +104,11 @@ final class HostedRun extends Run {
     @Override
     public Optional<ProgramLife> life() {
         return Optional.ofNullable(life);
+    }
+
+    @Override
+    boolean isGuarded() {
+        return true;
     }
 
     @Override

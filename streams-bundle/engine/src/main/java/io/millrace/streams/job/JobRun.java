@@ -173,7 +173,7 @@ final class JobRun extends Run {
 
     private Optional<Throwable> run(InternalTopics admin, Workers made, JobTopics topics) throws InterruptedException {
         status = new Status(JobState.RESTORING, "");
-        made.start(spec.name(), loader);
+        made.start(spec.name(), loader, heap);
         if (isStopping()) {
             made.stop();
         }
@@ -191,13 +191,24 @@ final class JobRun extends Run {
             status = new Status(JobState.RUNNING, notes);
         }
         try {
-            observe(admin, made, topics);
+            observeUntilEnded(admin, made, topics);
         } catch (RuntimeException e) {
             made.abandon();
             made.join();
             return Optional.of(e);
         }
         return made.join();
+    }
+
+    private void observeUntilEnded(InternalTopics admin, Workers made, JobTopics topics) throws InterruptedException {
+        while (true) {
+            try {
+                observe(admin, made, topics);
+                return;
+            } catch (OutOfMemoryError e) {
+                // Any job may have caused it. That one's worker fails next.
+            }
+        }
     }
 
     private void observe(InternalTopics admin, Workers made, JobTopics topics) throws InterruptedException {
@@ -263,6 +274,11 @@ final class JobRun extends Run {
     @Override
     public List<RunningTask> runningTasks() {
         return workers.runningTasks();
+    }
+
+    @Override
+    boolean isGuarded() {
+        return true;
     }
 
     @Override

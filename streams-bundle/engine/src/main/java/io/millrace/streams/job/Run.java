@@ -9,6 +9,8 @@ import io.millrace.streams.flow.LocalInstance;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.StorePage;
 import io.millrace.streams.flow.StoreScan;
+import io.millrace.streams.heap.HeapGate;
+import io.millrace.streams.heap.HeapGuard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,8 @@ abstract class Run implements LocalInstance {
     private volatile Thread watch;
     /** Decides what follows a failure. Set before the start. */
     Function<Throwable, Recovery> recovery = _ -> Recovery.BACK_OFF;
+    /** Set before the first attempt. */
+    volatile HeapGate heap;
 
     Run(JobSpec spec, JobCounters counters) {
         this.spec = spec;
@@ -152,20 +156,58 @@ abstract class Run implements LocalInstance {
         return stop.getCount() == 0;
     }
 
+    /** Whether its attempts run the job's code themselves, rather than through other runs. */
+    boolean isGuarded() {
+        return false;
+    }
+
     private void watch() {
+        heap = HeapGuard.get().acquire(spec.name());
+        try {
+            supervise();
+        } finally {
+            HeapGuard.get().release(spec.name());
+        }
+    }
+
+    /** As {@link #attempt}, unless the heap guard keeps the job stopped. */
+    private Optional<Throwable> guardedAttempt() throws InterruptedException {
+        if (!isGuarded()) {
+            return attempt();
+        }
+        if (heap.isStopped()) {
+            status = heap.failure().map(reason -> new Status(JobState.FAILED, reason))
+                    .orElse(new Status(JobState.RESTARTING, "the heap is nearly full, and the node is measuring how much of it the job holds"));
+            stop.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return Optional.empty();
+        }
+        heap.beginAttempt();
+        try {
+            return attempt().filter(failure -> !heap.isStopped() || HeapGuard.isOutOfMemory(failure));
+        } catch (OutOfMemoryError e) {
+            return Optional.of(e);
+        } finally {
+            heap.endAttempt();
+        }
+    }
+
+    private void supervise() {
         try {
             while (!isStopping()) {
-                Optional<Throwable> failure = attempt();
+                Optional<Throwable> failure = guardedAttempt();
                 if (failure.isEmpty()) {
                     // Told to stop, or to look at its topics again.
                     continue;
                 }
-                String message = message(failure.get());
+                // A restart would exhaust the heap again, at the risk of the whole node.
+                boolean outOfMemory = HeapGuard.isOutOfMemory(failure.get());
+                String message = outOfMemory ? "it ran out of memory (" + message(failure.get()) + "); keep less in memory, or raise the heap with -Xmx in "
+                        + "MILLRACE_OPTS, and restart the job" : message(failure.get());
                 if (isStopping()) {
                     LOG.info("job {} stopped without a final commit, and will reprocess the uncommitted records at its next start: {}", spec.name(), message);
                     continue;
                 }
-                Optional<Duration> pause = failure.get() instanceof UnfitStateException ? Optional.empty() : switch (recovery.apply(failure.get())) {
+                Optional<Duration> pause = outOfMemory || failure.get() instanceof UnfitStateException ? Optional.empty() : switch (recovery.apply(failure.get())) {
                     case BACK_OFF -> budget.failed(System.nanoTime());
                     case RETRY -> Optional.of(RETRY_PAUSE);
                     case STOP -> Optional.empty();

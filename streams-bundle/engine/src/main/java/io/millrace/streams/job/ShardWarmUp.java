@@ -11,6 +11,8 @@ import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
+import io.millrace.streams.heap.HeapGate;
+import io.millrace.streams.heap.HeapGuard;
 import io.millrace.streams.local.LocalCheckpoints;
 import io.millrace.streams.plan.Plan;
 import io.millrace.streams.shard.Shard;
@@ -42,6 +44,7 @@ final class ShardWarmUp {
     private final LocalCheckpoints checkpoints;
     private final Thread thread;
     private volatile boolean cancelled;
+    private boolean lacksHeap;
 
     /** @param loader the class loader of the job's plugin */
     ShardWarmUp(String job, Flow flow, Shard shard, ClassLoader loader, LocalLogs logs, LocalCheckpoints checkpoints) {
@@ -83,6 +86,9 @@ final class ShardWarmUp {
     }
 
     private void run() {
+        HeapGate heap = HeapGuard.get().acquire(job);
+        heap.enter();
+        heap.beginAttempt();
         try {
             Flow resolved = JobTopics.among(flow, logs);
             boolean hasRun = logs.partitions(Plan.checkpointTopic(job)).isPresent();
@@ -90,7 +96,7 @@ final class ShardWarmUp {
                 return;
             }
             LOG.info("job {} is warming up the state of shard {} before it moves here", job, shard.number() + 1);
-            for (int round = 0; round < MAX_ROUNDS && !cancelled; round++) {
+            for (int round = 0; round < MAX_ROUNDS && !mustStop(); round++) {
                 if (catchUp(resolved)) {
                     return;
                 }
@@ -101,7 +107,16 @@ final class ShardWarmUp {
                     job,
                     shard.number() + 1,
                     Run.message(e));
+        } finally {
+            heap.endAttempt();
+            HeapGuard.get().release(job);
         }
+    }
+
+    /** Once true, it stays true, so that an incomplete store is never taken for a restored one. */
+    private boolean mustStop() {
+        lacksHeap = lacksHeap || !HeapGate.passCurrent();
+        return cancelled || lacksHeap;
     }
 
     /** Restores and checkpoints all tasks, and returns whether their previous checkpoints were nearly current. */
@@ -110,7 +125,7 @@ final class ShardWarmUp {
         List<Task> tasks = new ArrayList<>();
         try (Tasks factory = resolved.begin(this::partitions);
                 LocalState state = new LocalState(
-                        job, logs, checkpoints, new CommittedChangelogs(resolved, committed), () -> cancelled)) {
+                        job, logs, checkpoints, new CommittedChangelogs(resolved, committed), this::mustStop)) {
             try {
                 List<Integer> counts = resolved.layout(this::partitions).tasks();
                 for (int part = 0; part < counts.size(); part++) {

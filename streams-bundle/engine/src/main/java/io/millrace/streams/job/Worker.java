@@ -5,6 +5,8 @@ import io.millrace.api.log.LogReader;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.Task;
+import io.millrace.streams.heap.HeapGate;
+import io.millrace.streams.heap.HeapGuard;
 import io.millrace.streams.local.LocalCheckpoints;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,7 +64,7 @@ final class Worker {
     Worker(String job, Transactions transactions, List<Task> tasks, LocalLogs logs, JobStart.Ready ready, Predicate<String> settled, long commitMillis,
             JobCounters counters, LocalCheckpoints checkpoints) {
         this.job = job;
-        this.state = new LocalState(job, logs, checkpoints, new ActiveChangelogs(ready.beginning().positions(), transactions), () -> stopping);
+        this.state = new LocalState(job, logs, checkpoints, new ActiveChangelogs(ready.beginning().positions(), transactions), this::mustStop);
         this.transactions = transactions;
         this.tasks = tasks;
         this.logs = logs;
@@ -100,6 +102,10 @@ final class Worker {
             }
             feeders.forEach(feeder -> feeder.start(job));
             loop();
+        } catch (OutOfMemoryError e) {
+            // Stopping the feeders needs memory, and until then they keep the tasks reachable.
+            HeapGuard.get().onFailure(e);
+            throw e;
         } finally {
             for (Feeder feeder : feeders) {
                 feeder.stop();
@@ -107,9 +113,17 @@ final class Worker {
         }
     }
 
+    /** Blocks while the heap guard examines other jobs. On the worker's thread. */
+    private boolean mustStop() {
+        if (!stopping && !HeapGate.passCurrent()) {
+            stopping = true;
+        }
+        return stopping;
+    }
+
     private void loop() throws InterruptedException {
         long committedAt = System.nanoTime();
-        while (!stopping) {
+        while (!mustStop()) {
             int done = 0;
             deliver();
             checkpointIfDue();
@@ -198,7 +212,7 @@ final class Worker {
             pace.processed(1, now - began, now);
             before = now;
         }
-        while (done < TURN && before - began < TURN_NANOS && !stopping) {
+        while (done < TURN && before - began < TURN_NANOS && !mustStop()) {
             int stride = pace.stride();
             int processed = task.process(stride);
             long now = System.nanoTime();

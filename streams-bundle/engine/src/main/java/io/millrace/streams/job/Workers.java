@@ -5,6 +5,8 @@ import io.millrace.streams.flow.Part;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
+import io.millrace.streams.heap.HeapGate;
+import io.millrace.streams.heap.HeapGuard;
 import io.millrace.streams.local.LocalCheckpoints;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,21 +100,26 @@ final class Workers implements AutoCloseable {
     }
 
     /** @param loader the plugin's, in whose scope the threads run */
-    void start(String job, ClassLoader loader) {
+    void start(String job, ClassLoader loader, HeapGate heap) {
         for (int i = 0; i < workers.size(); i++) {
             Worker worker = workers.get(i);
             Thread thread = PluginScope.threads(loader, Thread.ofPlatform().name(job + "-" + i).daemon().factory()).newThread(() -> {
                 try {
+                    heap.enter();
                     worker.restore();
                     restored.countDown();
                     worker.process(job);
                 } catch (Throwable e) {
+                    HeapGuard.get().onFailure(e);
                     failure.compareAndSet(null, e);
                     stop();
                 } finally {
-                    worker.end();
-                    restored.countDown();
-                    ended.countDown();
+                    try {
+                        worker.end();
+                    } finally {
+                        restored.countDown();
+                        ended.countDown();
+                    }
                 }
             });
             thread.start();

@@ -9,6 +9,7 @@ import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.CheckpointedStore;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.StoreCheckpoint;
+import io.millrace.streams.heap.HeapGate;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -190,10 +191,13 @@ final class TaskStores implements StateManager {
         }
     }
 
-    /** Interrupts the program's code when the state outgrows the budget, because one record may add any amount. */
+    /** Interrupts the program's code when the state outgrows the budget or the heap, because one record may add any amount. */
     private void checkGrowth() {
         try {
             updateHeapUsage();
+            if (!HeapGate.passCurrent()) {
+                throw new AnotherLifeException("the heap is nearly full");
+            }
         } catch (AnotherLifeException e) {
             overBudget = e;
             // This type bypasses the processing exception handler.
