@@ -13,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** An Apache Kafka node in a process of its own, that can be stopped and started again over its folder; and Kafka's tools. */
@@ -54,6 +56,33 @@ final class KafkaPeer implements AutoCloseable {
         Result formatted = tool("kafka.tools.StorageTool", "format", "--standalone", "-t", Uuid.randomUuid().toString(), "-c", peer.properties().toString());
         assertThat(formatted.exitCode()).as("format: %s", formatted.output()).isZero();
         return peer;
+    }
+
+    /** Formats folders for a cluster whose topics have a replica on every node. The nodes must be started concurrently. */
+    static List<KafkaPeer> formatCluster(Path folder, int size) throws Exception {
+        List<Integer> controllers = IntStream.range(0, size).mapToObj(_ -> Millrace.freePort()).toList();
+        String voters = IntStream.range(0, size).mapToObj(id -> id + "@127.0.0.1:" + controllers.get(id)).collect(Collectors.joining(","));
+        String cluster = Uuid.randomUuid().toString();
+        List<KafkaPeer> peers = new ArrayList<>();
+        for (int id = 0; id < size; id++) {
+            KafkaPeer peer = new KafkaPeer(Files.createDirectories(folder.resolve("node-" + id)));
+            Files.writeString(peer.properties(), """
+                    process.roles=broker,controller
+                    node.id=%4$d
+                    controller.quorum.voters=%5$s
+                    listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+                    controller.listener.names=CONTROLLER
+                    log.dirs=%3$s
+                    group.initial.rebalance.delay.ms=0
+                    default.replication.factor=%6$d
+                    offsets.topic.num.partitions=1
+                    transaction.state.log.num.partitions=1
+                    """.formatted(peer.port, controllers.get(id), peer.data(), id, voters, size));
+            Result formatted = tool("kafka.tools.StorageTool", "format", "-t", cluster, "-c", peer.properties().toString());
+            assertThat(formatted.exitCode()).as("format: %s", formatted.output()).isZero();
+            peers.add(peer);
+        }
+        return peers;
     }
 
     /** Runs one of Kafka's main classes to its end. */

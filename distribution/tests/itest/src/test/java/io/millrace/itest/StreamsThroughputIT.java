@@ -73,34 +73,40 @@ class StreamsThroughputIT {
 
     @Test
     void aRecordCostsLessCpuTimeThanWithKafkaStreams() throws Exception {
-        long start = System.nanoTime();
-        Map<String, List<Pair>> costs = new LinkedHashMap<>();
         KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka"));
         try (kafka;
                 Millrace millrace = Millrace.start(directory.resolve("data"))) {
             kafka.startAsUsual();
-            for (String bootstrap : List.of(millrace.bootstrap(), kafka.bootstrap())) {
-                fill(bootstrap, 1);
-            }
-            Path plugin = PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar"));
-            millrace.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", plugin);
-            for (int round = 0; round < ROUNDS; round++) {
-                for (String program : PROGRAMS) {
-                    String name = program + "-" + round;
-                    Cost own = own(millrace, name, program);
-                    Cost peer = peer(kafka, name, program);
-                    Pair pair = new Pair(own, peer);
-                    costs.computeIfAbsent(program, _ -> new ArrayList<>()).add(pair);
-                    System.out.printf(
-                            Locale.ROOT,
-                            "%s: %.2f us, %.0f records/s; Kafka Streams %.2f us, %.0f records/s; ratio %.2f%n",
-                            name,
-                            own.microseconds(),
-                            own.perSecond(),
-                            peer.microseconds(),
-                            peer.perSecond(),
-                            pair.ratio());
-                }
+            compare(List.of(millrace), List.of(kafka), directory);
+        }
+    }
+
+    /** Measures all programs on two running clusters of the same size. */
+    static void compare(List<Millrace> nodes, List<KafkaPeer> brokers, Path files) throws Exception {
+        long start = System.nanoTime();
+        Map<String, List<Pair>> costs = new LinkedHashMap<>();
+        for (String bootstrap :
+                List.of(nodes.getFirst().bootstrap(), brokers.getFirst().bootstrap())) {
+            fill(bootstrap, nodes.size());
+        }
+        Path plugin = PluginFile.of(Measured.class).writeTo(files.resolve("measured-1.0.0.jar"));
+        nodes.getFirst().sendFile("POST", "/plugins?filename=measured-1.0.0.jar", plugin);
+        for (int round = 0; round < ROUNDS; round++) {
+            for (String program : PROGRAMS) {
+                String name = program + "-" + round;
+                Cost own = own(nodes, name, program);
+                Cost peer = peer(brokers, files, name, program);
+                Pair pair = new Pair(own, peer);
+                costs.computeIfAbsent(program, _ -> new ArrayList<>()).add(pair);
+                System.out.printf(
+                        Locale.ROOT,
+                        "%s: %.2f us, %.0f records/s; Kafka Streams %.2f us, %.0f records/s; ratio %.2f%n",
+                        name,
+                        own.microseconds(),
+                        own.perSecond(),
+                        peer.microseconds(),
+                        peer.perSecond(),
+                        pair.ratio());
             }
         }
         System.out.printf(
@@ -121,7 +127,8 @@ class StreamsThroughputIT {
                 .isLessThan(1));
     }
 
-    private static Cost own(Millrace millrace, String name, String program) throws Exception {
+    private static Cost own(List<Millrace> nodes, String name, String program) throws Exception {
+        Millrace millrace = nodes.getFirst();
         millrace.send(
                 "POST",
                 "/jobs",
@@ -132,16 +139,24 @@ class StreamsThroughputIT {
                     name,
                     program,
                     millrace.bootstrap(),
-                    ProcessHandle.of(millrace.pid()).orElseThrow());
+                    nodes.stream()
+                            .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
+                            .toArray(ProcessHandle[]::new));
         } finally {
             millrace.send("DELETE", "/jobs/" + name, null);
         }
     }
 
-    private static Cost peer(KafkaPeer kafka, String name, String program) throws Exception {
-        Process application = StreamsApplication.fork(Millrace.home(), directory, name, kafka.bootstrap(), program);
+    private static Cost peer(List<KafkaPeer> brokers, Path files, String name, String program) throws Exception {
+        String bootstrap = brokers.getFirst().bootstrap();
+        Process application = StreamsApplication.fork(Millrace.home(), files, name, bootstrap, program);
         try {
-            return measure(name, program, kafka.bootstrap(), kafka.handle(), application.toHandle());
+            return measure(
+                    name,
+                    program,
+                    bootstrap,
+                    Stream.concat(brokers.stream().map(KafkaPeer::handle), Stream.of(application.toHandle()))
+                            .toArray(ProcessHandle[]::new));
         } finally {
             application.destroyForcibly().waitFor();
         }

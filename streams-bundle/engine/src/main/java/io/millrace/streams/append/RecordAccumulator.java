@@ -32,13 +32,14 @@ import org.apache.kafka.common.header.Header;
 final class RecordAccumulator {
 
     private static final int MAX_POOLED_BUFFERS = 16;
+    private static final int MAX_POOLED_BYTES = 4 << 20;
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
 
     private final LogWriter writer;
     private final ProducerSettings settings;
     private final Consumer<RuntimeException> onFailure;
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-    private final Queue<byte[]> bufferPool = new ArrayBlockingQueue<>(MAX_POOLED_BUFFERS);
+    private final Queue<byte[]> bufferPool;
     /** Guarded by this object's monitor, as are the next four fields. */
     private final Map<String, TopicBuffer> topics = new HashMap<>();
 
@@ -58,6 +59,8 @@ final class RecordAccumulator {
         this.writer = writer;
         this.settings = settings;
         this.onFailure = onFailure;
+        this.bufferPool =
+                new ArrayBlockingQueue<>(Math.clamp(MAX_POOLED_BYTES / settings.batchBytes(), 1, MAX_POOLED_BUFFERS));
         this.senderThread = Thread.ofVirtual()
                 .name("producer " + settings.transactionalId())
                 .start(this::run);

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 final class Feeder {
 
     private static final Logger LOG = LoggerFactory.getLogger(Feeder.class);
-    private static final int SLICE_BYTES = 512 * 1024;
+    /** Below half a G1 region, so that a slice is an ordinary young object. */
+    private static final int SLICE_BYTES = 500 * 1024;
     /** With the slice size, what a partition may hold in memory ahead of its task. */
     private static final int SLICES_AHEAD = 2;
     private static final Duration LOOK_UP = Duration.ofMillis(500);
@@ -34,6 +35,8 @@ final class Feeder {
     private volatile long end;
     private volatile RuntimeException failure;
     private volatile Thread thread;
+    /** Holds until the worker's next delivery, as the other inputs' records are older than that check. Saves a request per record if the leader is remote. */
+    private boolean caughtUp;
 
     Feeder(LogReader reader, InputPartition input, long offset, BooleanSupplier settled, Runnable signal) {
         this.reader = reader;
@@ -70,7 +73,8 @@ final class Feeder {
     private void look() throws InterruptedException {
         LogSlice slice;
         try {
-            if (!reader.awaitBeyond(position, Isolation.READ_COMMITTED, LOOK_UP)) {
+            // For a partition on another node, waiting costs a fetch of its own.
+            if (position >= end && !reader.awaitBeyond(position, Isolation.READ_COMMITTED, LOOK_UP)) {
                 return;
             }
             slice = reader.read(position, SLICE_BYTES, Isolation.READ_COMMITTED);
@@ -106,6 +110,7 @@ final class Feeder {
         if (failure != null) {
             throw failure;
         }
+        caughtUp = false;
         long skipped = input.skipped();
         while (input.waitingChunks() < SLICES_AHEAD) {
             Chunk chunk = ahead.poll();
@@ -119,7 +124,8 @@ final class Feeder {
 
     private boolean isCaughtUp() {
         long read = position;
-        return ahead.isEmpty() && reader.endOffset(Isolation.READ_COMMITTED) <= read;
+        caughtUp = caughtUp || ahead.isEmpty() && end <= read && reader.endOffset(Isolation.READ_COMMITTED) <= read;
+        return caughtUp;
     }
 
     long lag() {

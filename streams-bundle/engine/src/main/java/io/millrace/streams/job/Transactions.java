@@ -25,6 +25,12 @@ import org.apache.kafka.common.header.Header;
  */
 final class Transactions implements Output, AutoCloseable {
 
+    /**
+     * In a cluster, each batch costs a round of replication and an fsync on every replica. Unlike Kafka's producer, the in-process one grows a batch
+     * as needed, and keeps it within the topic's limit.
+     */
+    private static final int IN_PROCESS_BATCH_BYTES = 256 * 1024;
+
     private final Producer<byte[], byte[]> producer;
     private final ConsumerGroupMetadata group;
     /** By topic and partition. */
@@ -51,7 +57,7 @@ final class Transactions implements Output, AutoCloseable {
         config.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
         this.group = new ConsumerGroupMetadata(group);
         try (var _ = PluginScope.of(KafkaProducer.class.getClassLoader())) {
-            producer = Producers.of(logs, "Job:" + group, config);
+            producer = Producers.of(logs, "Job:" + group, config, Map.of(ProducerConfig.BATCH_SIZE_CONFIG, IN_PROCESS_BATCH_BYTES));
         }
         try {
             producer.initTransactions();

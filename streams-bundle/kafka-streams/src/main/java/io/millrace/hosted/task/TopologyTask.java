@@ -249,12 +249,14 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         TopicInput chosen = null;
         for (int i = 0; i < inputs.size(); i++) {
             TopicInput input = inputs.get(i);
-            if (!input.hasHead()) {
-                if (!input.isCaughtUp()) {
-                    return null;
-                }
-            } else if (chosen == null || input.headTimestamp() < chosen.headTimestamp()) {
+            if (input.hasHead() && (chosen == null || input.headTimestamp() < chosen.headTimestamp())) {
                 chosen = input;
+            }
+        }
+        // The check may need a request to another node, so it is made only if a record is waiting.
+        for (int i = 0; chosen != null && i < inputs.size(); i++) {
+            if (!inputs.get(i).hasHead() && !inputs.get(i).isCaughtUp()) {
+                return null;
             }
         }
         return chosen;
