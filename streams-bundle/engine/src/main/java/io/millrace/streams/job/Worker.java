@@ -51,6 +51,7 @@ final class Worker {
     private final List<Feeder> feeders = new ArrayList<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private final Semaphore signals = new Semaphore(0);
+    private boolean restored;
     private long checkpointCheckedAt = System.nanoTime();
     private final TaskCalls calls = new TaskCalls(signals::release);
     private volatile boolean stopping;
@@ -81,6 +82,7 @@ final class Worker {
             task.begin(ready.metadata());
         }
         calls.open(tasks);
+        restored = !stopping;
     }
 
     private LogReader reader(String topic, int partition) {
@@ -152,6 +154,10 @@ final class Worker {
             long idle = leaving ? LEAVING_NANOS : IDLE_NANOS;
             signals.tryAcquire(Math.min(pace.isPending() ? pace.untilDue(now) : idle, untilTick()), TimeUnit.NANOSECONDS);
             signals.drainPermits();
+        }
+        if (!restored) {
+            // Processors may have written to incomplete stores in init(), which must not be committed.
+            return;
         }
         if (pace.isPending() || !state.dueAtStop().isEmpty()) {
             commit();
