@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,6 +129,11 @@ final class Jobs implements PluginHost, HealthCheck {
     }
 
     private void startIfPossible(Job job) {
+        startIfPossible(job, Plugin::current);
+    }
+
+    /** @param version selects among the versions of the plugin that a job with a {@code main} method names */
+    private void startIfPossible(Job job, Predicate<Plugin> version) {
         if (job.run() != null) {
             return;
         }
@@ -141,7 +147,7 @@ final class Jobs implements PluginHost, HealthCheck {
         }
         Optional<String> named = job.spec().main().map(MainSpec::plugin);
         Plugin plugin = named.isEmpty() ? provider(job.spec().job())
-                : installed.stream().filter(one -> one.name().equals(named.get()) && one.current()).findFirst().orElse(null);
+                : installed.stream().filter(one -> one.name().equals(named.get()) && version.test(one)).findFirst().orElse(null);
         if (plugin == null) {
             job.idle(JobState.WAITING, named.map(name -> "waits for the plugin " + name).orElseGet(() -> MissingJobClass.describe(job.spec().job(), installed)));
             return;
@@ -266,7 +272,8 @@ final class Jobs implements PluginHost, HealthCheck {
             endSoon(moving);
             for (Job job : moving) {
                 halt(job, "rolling back to the previous plugin version");
-                startIfPossible(job);
+                // It counts as current again only after this call.
+                startIfPossible(job, plugin -> plugin == current);
             }
             if (e instanceof PluginException failed) {
                 throw failed;
