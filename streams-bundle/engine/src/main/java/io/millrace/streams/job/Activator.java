@@ -60,6 +60,7 @@ public final class Activator implements BundleActivator {
                 ShardPlacement placement = new ShardPlacement(cluster, broker::nodeId);
                 jobs.brokerArrived(broker, context.getService(logs), placement, checkpoints);
                 made.setCluster(cluster);
+                made.setNodeId(broker::nodeId);
                 return ClusterWatcher.start(cluster, jobs, made, placement);
             }
 

@@ -1,10 +1,14 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.cluster.Cluster;
+import io.millrace.api.cluster.ClusterNode;
+import io.millrace.api.http.HttpError;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +22,15 @@ final class RestJobRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(RestJobRegistry.class);
     private static final String KIND = "job";
 
+    /** The kind of metadata value, by node id, with which a node says that it can run a job with a main method. */
+    private static final String MAIN_SUPPORT = "job-main-support";
+
     private final Jobs jobs;
     private final JobFiles files;
     /** Null while no broker is available. */
     private Cluster cluster;
+
+    private IntSupplier nodeId = () -> -1;
 
     RestJobRegistry(Jobs jobs, JobFiles files) {
         this.jobs = jobs;
@@ -33,6 +42,11 @@ final class RestJobRegistry {
         cluster = newCluster;
     }
 
+    /** @param newNodeId returns a negative number while the node is not in a cluster */
+    synchronized void setNodeId(IntSupplier newNodeId) {
+        nodeId = newNodeId;
+    }
+
     /**
      * Creates a job. It is durable when this method returns.
      *
@@ -41,6 +55,9 @@ final class RestJobRegistry {
     synchronized boolean create(JobSpec spec) throws IOException {
         if (jobs.get(spec.name()).isPresent() || clusterJobs().containsKey(spec.name())) {
             return false;
+        }
+        if (spec.main().isPresent()) {
+            requireMainSupport();
         }
         jobs.add(spec, false);
         try {
@@ -51,6 +68,24 @@ final class RestJobRegistry {
             // Otherwise the job would run until the next restart, although the caller received an error.
             jobs.remove(spec.name());
             throw e;
+        }
+    }
+
+    /** A node of an earlier release would skip the job, and with it the shards that are assigned to that node. */
+    private void requireMainSupport() {
+        if (cluster != null && cluster.isShared()) {
+            List<Integer> earlier = cluster.nodes().stream()
+                    .filter(ClusterNode::live)
+                    .map(ClusterNode::id)
+                    .filter(id -> id != nodeId.getAsInt()
+                            && !cluster.values(MAIN_SUPPORT).containsKey(id.toString()))
+                    .toList();
+            if (!earlier.isEmpty()) {
+                throw new HttpError(
+                        503,
+                        "the nodes " + earlier
+                                + " cannot run a job with a main() yet; upgrade them, or wait until they have started");
+            }
         }
     }
 
@@ -70,6 +105,10 @@ final class RestJobRegistry {
     synchronized void syncWithCluster() throws IOException {
         if (cluster == null || !cluster.isShared()) {
             return;
+        }
+        int node = nodeId.getAsInt();
+        if (node >= 0 && !cluster.values(MAIN_SUPPORT).containsKey(Integer.toString(node))) {
+            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {1});
         }
         if (!files.areShared()) {
             Map<String, JobSpec> clusterJobs = clusterJobs();

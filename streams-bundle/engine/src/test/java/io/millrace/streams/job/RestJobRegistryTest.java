@@ -1,14 +1,17 @@
 package io.millrace.streams.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
+import io.millrace.streams.flow.MainSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +29,8 @@ class RestJobRegistryTest {
     private static final class InMemoryCluster implements Cluster {
 
         private final Map<String, byte[]> values = new TreeMap<>();
+        private final Map<String, byte[]> others = new TreeMap<>();
+        private List<ClusterNode> nodes = List.of();
         private boolean shared = true;
 
         @Override
@@ -35,17 +40,19 @@ class RestJobRegistryTest {
 
         @Override
         public List<ClusterNode> nodes() {
-            return List.of();
+            return nodes;
         }
 
         @Override
         public Map<String, byte[]> values(String kind) {
-            return Map.copyOf(values);
+            return Map.copyOf(kind.equals("job") ? values : others);
         }
 
         @Override
         public void put(String kind, String name, byte[] value) {
-            if (value == null) {
+            if (!kind.equals("job")) {
+                others.put(name, value);
+            } else if (value == null) {
                 values.remove(name);
             } else {
                 values.put(name, value);
@@ -98,6 +105,25 @@ class RestJobRegistryTest {
             }));
             return stored;
         }
+    }
+
+    @Test
+    void aJobWithAMainMethodIsRejectedUntilEveryLiveNodeSupportsIt() throws IOException {
+        cluster.nodes = List.of(new ClusterNode(0, "a:1", true), new ClusterNode(1, "b:1", true));
+        MainSpec main = new MainSpec("app", "", List.of("in", "out"), Map.of("port", "7000"));
+        JobSpec spec = new JobSpec("app", "app", Map.of(), Optional.of(main));
+        Node first = new Node("first");
+        first.registry.setNodeId(() -> 0);
+
+        assertThatThrownBy(() -> first.registry.create(spec)).hasMessageContaining("the nodes [1] cannot run");
+        assertThat(first.all()).isEmpty();
+
+        Node second = new Node("second");
+        second.registry.setNodeId(() -> 1);
+        second.registry.syncWithCluster();
+        assertThat(first.registry.create(spec)).isTrue();
+        second.registry.syncWithCluster();
+        assertThat(second.stored()).containsExactly(spec);
     }
 
     @Test
