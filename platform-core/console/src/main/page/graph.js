@@ -46,20 +46,22 @@ export function graph({connectors, jobs, topics, groups}, rates) {
     const subscribed = isSink ? (info.config.topics ?? '').split(',').map(topicName => topicName.trim()).filter(Boolean) : [];
     new Set([...used, ...subscribed]).forEach(topicName => isSink ? reads(id, topicName, info.config['consumer.override.group.id'] ?? `connect-${name}`) : writes(id, topicName));
   }
+  // A job with a main() names its consumer groups and internal topics itself.
+  const applicationIds = job => job.application_ids ?? [job.name];
   for (const job of jobs) {
     const id = `job ${job.name}`;
     boxes.set(id, {id, kind: 'job', name: job.name, subtitle: job.job, href: `#/jobs/${encodeURIComponent(job.name)}`, rate: rateOf(id, job.records), state: job.state, errors: 0});
-    job.reads?.forEach(topicName => reads(id, topicName, job.name));
+    job.reads?.forEach(topicName => reads(id, topicName, applicationIds(job)[0]));
     job.writes?.forEach(topicName => writes(id, topicName));
   }
-  const ownGroups = new Set([...jobs.map(job => job.name), ...Object.keys(connectors).map(name => `connect-${name}`)]);
+  const ownGroups = new Set([...jobs.flatMap(applicationIds), ...Object.keys(connectors).map(name => `connect-${name}`)]);
   for (const group of groups.filter(candidate => !ownGroups.has(candidate.id) && Object.keys(candidate.topics).length)) {
     const id = `group ${group.id}`;
     boxes.set(id, {id, kind: 'group', name: group.id, subtitle: group.members === null ? '' : plural(group.members, 'member'), href: `#/groups/${encodeURIComponent(group.id)}`, errors: 0});
     Object.keys(group.topics).filter(topicName => !isInternal(known.get(topicName) ?? {name: topicName})).forEach(topicName => reads(id, topicName, group.id));
   }
   const idle = topics.filter(candidate => !isInternal(candidate) && !boxes.has(`topic ${candidate.name}`)
-    && !jobs.some(job => candidate.name.startsWith(`${job.name}-`) && /-(changelog|repartition)$/.test(candidate.name)));
+    && !jobs.flatMap(applicationIds).some(id => candidate.name.startsWith(`${id}-`) && /-(changelog|repartition)$/.test(candidate.name)));
   // Topics with traffic come first: an external client produces to them.
   idle.sort((a, b) => (rates.of(`topic ${b.name}`, b.in) ?? 0) - (rates.of(`topic ${a.name}`, a.in) ?? 0));
   const used = boxes.size;
