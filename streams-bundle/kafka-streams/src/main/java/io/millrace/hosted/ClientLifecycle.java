@@ -39,6 +39,9 @@ final class ClientLifecycle {
     private volatile StreamsUncaughtExceptionHandler handler = _ -> StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
     private volatile boolean hasFailed;
 
+    /** Opens after {@link #terminated}, when the listener has seen the last state. */
+    private final CountDownLatch notified = new CountDownLatch(1);
+
     ClientLifecycle(String id, Application application, MainProgram program) {
         this.id = id;
         this.application = application;
@@ -212,8 +215,15 @@ final class ClientLifecycle {
 
     /** Closes a client that the program has left open at its end. Its listener no longer runs, as in a JVM. */
     void abort() {
-        setListener(null);
-        close(Duration.ZERO);
+        if (!state().hasStartedOrFinishedShuttingDown()) {
+            setListener(null);
+            close(Duration.ZERO);
+        }
+    }
+
+    /** Returns whether the client has terminated and its listener has returned within the timeout. */
+    boolean awaitListener(Duration timeout) throws InterruptedException {
+        return notified.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void terminate(State last) {
@@ -221,10 +231,11 @@ final class ClientLifecycle {
         Optional<State> previous = advance(last);
         terminated.countDown();
         previous.ifPresent(pending -> notifyListener(last, pending));
+        notified.countDown();
     }
 
     /** Like Kafka Streams, it keeps waiting when the thread is interrupted. */
-    boolean awaitShutdown(Duration timeout) {
+    private boolean awaitShutdown(Duration timeout) {
         long start = System.nanoTime();
         long nanos = TimeUnit.NANOSECONDS.convert(timeout);
         boolean interrupted = Thread.interrupted();

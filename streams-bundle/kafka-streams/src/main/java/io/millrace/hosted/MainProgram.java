@@ -122,20 +122,26 @@ final class MainProgram implements MainProcess {
 
     @Override
     public void close() {
-        process.stop(() -> {
-            List<ClientLifecycle> open;
-            synchronized (this) {
-                open = List.copyOf(clients);
-            }
-            open.forEach(ClientLifecycle::abort);
+        process.stop(this::closeClients);
+    }
+
+    private void closeClients() {
+        List<ClientLifecycle> open;
+        synchronized (this) {
+            open = List.copyOf(clients);
+        }
+        open.forEach(ClientLifecycle::abort);
+        try {
             for (ClientLifecycle client : open) {
-                if (!client.awaitShutdown(CLOSE_TIMEOUT)) {
+                if (!client.awaitListener(CLOSE_TIMEOUT)) {
                     LOG.error(
                             "job {} did not stop: its code is still running after {} s",
                             setup.job(),
                             CLOSE_TIMEOUT.toSeconds());
                 }
             }
-        });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -50,7 +50,9 @@ record ProgramStatus(
         if (thrown == null && exitStatus.getAsInt() == 0 && hasStarted) {
             return new Status(Phase.FINISHED, "the program has exited with status 0", null);
         }
-        if (rejection.isPresent()) {
+        // A program that has caught a rejection and gone on may fail for another reason later.
+        if (rejection.isPresent()
+                && (!hasStarted || (thrown != null && Failure.line(thrown).contains(rejection.get())))) {
             return new Status(Phase.REJECTED, rejection.get(), thrown);
         }
         if (thrown != null) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.programs.CountingApp;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -31,15 +34,7 @@ record CountingAppJob(Path directory, String name) {
 
     /** @param target the options that select the node, and further options and settings */
     Result run(String release, String version, List<String> target) throws IOException, InterruptedException {
-        Path properties = Files.writeString(directory.resolve(name + ".properties"), """
-            application.id=%s-app
-            bootstrap.servers=unused.invalid:9092
-            security.protocol=SSL
-            default.key.serde=org.apache.kafka.common.serialization.Serdes$StringSerde
-            input=%s
-            events=%s
-            """.formatted(
-                        name, name, directory.resolve(name + "-events")));
+        Path properties = properties(name + "-app", "bootstrap.servers=unused.invalid:9092\nsecurity.protocol=SSL");
         List<String> command =
                 new ArrayList<>(List.of("job", "run", jar(release, version).toString()));
         command.addAll(target);
@@ -48,8 +43,43 @@ record CountingAppJob(Path directory, String name) {
         return Millrace.command(TIMEOUT, command.toArray(String[]::new));
     }
 
-    void start(List<String> target) throws IOException, InterruptedException {
-        Result result = run("first", "1.0.0", target);
+    private Path properties(String applicationId, String connection) throws IOException {
+        return Files.write(
+                directory.resolve(applicationId + ".properties"),
+                List.of(
+                        connection,
+                        "application.id=" + applicationId,
+                        "default.key.serde=org.apache.kafka.common.serialization.Serdes$StringSerde",
+                        "state.dir=" + directory.resolve("state"),
+                        "input=" + name,
+                        "events=" + directory.resolve(name + "-events")));
+    }
+
+    /** Starts the same program in a JVM of its own, with Kafka Streams itself. The caller destroys the process. */
+    Process startWithoutMillrace(String bootstrap, int port) throws IOException {
+        Path home = Millrace.home();
+        String classPath = Stream.of("system/45-kafka-streams", "system/35-kafka", "system/25-osgi", "lib")
+                .map(jars -> home.resolve(jars) + "/*")
+                .collect(Collectors.joining(File.pathSeparator, jar("plain", "0.1.0") + File.pathSeparator, ""));
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.io.tmpdir=" + directory,
+                        "-Dport=" + port,
+                        "-cp",
+                        classPath,
+                        CountingApp.class.getName(),
+                        properties(name + "-plain", "bootstrap.servers=" + bootstrap)
+                                .toString())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(name + "-plain.out").toFile())
+                .start();
+    }
+
+    void start(List<String> target) throws Exception {
+        // A node that has just joined may not have started its job runtime yet.
+        Result result =
+                await(() -> run("first", "1.0.0", target), run -> !run.output().contains("main() yet"));
         assertThat(result.output()).contains(name + " is RUNNING");
         assertThat(result.exitCode()).isZero();
     }

@@ -62,7 +62,7 @@ class JobRunDeploymentsIT {
             job.awaitCount(node, "fox", 3);
             assertThat(node.terminate(TIMEOUT)).isZero();
         }
-        assertThat(job.events(port)).endsWith("NOT_RUNNING", "closed: true");
+        assertThat(job.events(port)).contains("NOT_RUNNING", "closed: true");
     }
 
     @Test

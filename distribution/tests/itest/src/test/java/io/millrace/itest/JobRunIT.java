@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.itest.programs.CountingApp;
 import io.millrace.itest.programs.SmallApps;
 import io.millrace.testing.Suite;
 import java.net.ConnectException;
@@ -15,9 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.Stream;
-import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -90,7 +88,9 @@ class JobRunIT {
         await(() -> job.events(port), events -> events.contains("RUNNING"));
         node.send("DELETE", "/jobs/" + job.name(), null);
         assertThat(job.events(port))
-                .containsExactly("REBALANCING", "RUNNING", "PENDING_SHUTDOWN", "NOT_RUNNING", "closed: true");
+                .hasSize(5)
+                .containsSubsequence("REBALANCING", "RUNNING", "PENDING_SHUTDOWN", "NOT_RUNNING")
+                .contains("closed: true");
         assertThatThrownBy(() -> call(port, "/release")).isInstanceOf(ConnectException.class);
     }
 
@@ -101,21 +101,18 @@ class JobRunIT {
         CountingAppJob job = start("queries", engine);
         job.produce(client(), ANIMALS);
 
-        Properties properties = new Properties();
-        properties.putAll(client());
-        properties.put("application.id", "reference-" + engine);
-        properties.put("application.server", "localhost:" + port);
-        properties.put("state.dir", directory.resolve("reference").toString());
-        properties.put("default.key.serde", "org.apache.kafka.common.serialization.Serdes$StringSerde");
-        properties.put("commit.interval.ms", 100);
-        try (KafkaStreams reference = new KafkaStreams(CountingApp.topology(job.name(), "counts"), properties)) {
-            reference.start();
-            await(reference::state, state -> state == KafkaStreams.State.RUNNING);
+        int plainPort = Millrace.freePort();
+        Process plain = job.startWithoutMillrace(node.bootstrap(), plainPort);
+        try {
             await(
-                    () -> call(port, "/queries"),
-                    actual -> actual.contains("KeyValue(cat, 2)")
-                            && actual.startsWith("3 null <3,70000>")
-                            && actual.equals(CountingApp.queries(reference)));
+                    () -> List.of(
+                            call(plainPort, "/queries").replace("port=" + plainPort, "port=" + port),
+                            call(port, "/queries")),
+                    both -> both.getFirst().startsWith("3 null <3,70000>")
+                            && both.getFirst().contains("KeyValue(cat, 2)")
+                            && both.getFirst().equals(both.getLast()));
+        } finally {
+            plain.destroyForcibly().waitFor();
         }
 
         assertThat(call(port, "/pause")).isEqualTo("paused: true");
@@ -248,7 +245,7 @@ class JobRunIT {
 
         assertThat(job.awaitState(node, "STOPPED").path("detail").asText()).contains("exited with status 0");
         assertThat(job.events(port))
-                .endsWith("NOT_RUNNING", "closed: true")
+                .contains("NOT_RUNNING", "closed: true")
                 .noneMatch(line -> line.contains("handler"));
         assertThatThrownBy(() -> call(port, "/release")).isInstanceOf(ConnectException.class);
         node.send("DELETE", "/jobs/" + job.name(), null);
@@ -305,7 +302,13 @@ class JobRunIT {
                         .output())
                 .contains("clash is RUNNING");
         assertThat(runSmall("clash", "--", "one", "prices").output()).contains("already exists with different config");
+        node.send("POST", "/jobs/pair/restart", null);
+        await(() -> node.get("/jobs/pair").path("application_ids"), ids -> ids.size() == 2);
         node.send("DELETE", "/jobs/pair", null);
+        try (Admin admin = Admin.create(client())) {
+            // Only a group without members can be deleted or reset.
+            admin.deleteConsumerGroups(List.of("prices-a")).all().get();
+        }
         node.send("DELETE", "/jobs/clash", null);
     }
 

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +17,8 @@ public final class Environment {
     private static final Logger LOG = LoggerFactory.getLogger(Environment.class);
 
     /** The JDK and Kafka's clients read these from the real system properties, which belong to the node. */
-    private static final List<String> NODE_WIDE_PREFIXES = List.of(
-            "java.", "javax.", "jdk.", "sun.", "com.sun.", "user.", "file.", "http.", "https.", "org.apache.kafka.");
+    private static final Pattern NODE_WIDE = Pattern.compile("(javax?|jdk|sun|com\\.sun|org\\.apache\\.kafka)\\..*"
+            + "|user\\.(timezone|language|country|dir|home)|file\\.encoding|https?\\.(proxy|nonProxy).*");
 
     public volatile Properties properties = (Properties) System.getProperties().clone();
     public volatile InputStream in = new IdleInput();
@@ -37,8 +37,7 @@ public final class Environment {
 
     /** Returns whether a system property has its usual effect only if it is set for the whole JVM. */
     public static boolean isNodeWide(String key) {
-        return !key.matches("https?\\.(?!.*[pP]roxy).*")
-                && NODE_WIDE_PREFIXES.stream().anyMatch(key::startsWith);
+        return NODE_WIDE.matcher(key).matches();
     }
 
     public String setProperty(String key, String value) {

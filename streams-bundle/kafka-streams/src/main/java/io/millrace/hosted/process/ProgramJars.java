@@ -23,10 +23,13 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A program's class path: the jars of its plugin, copied to a directory for one execution. */
 public final class ProgramJars {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ProgramJars.class);
     private static final String BOOT_CLASSES = "BOOT-INF/classes/";
     private static final String QUARKUS_FAST_JAR = "io.quarkus.bootstrap.runner.QuarkusEntryPoint";
 
@@ -86,6 +89,15 @@ public final class ProgramJars {
                     .orElseGet(Manifest::new)
                     .getMainAttributes();
             declaredMain = headers.getValue(Attributes.Name.MAIN_CLASS);
+            for (String header : List.of("Add-Opens", "Add-Exports", "Launcher-Agent-Class")) {
+                if (headers.getValue(header) != null) {
+                    LOG.warn(
+                            "the header {} of {} has no effect inside the node; if the program needs it, add the JVM"
+                                    + " option to MILLRACE_OPTS",
+                            header,
+                            file.getFileName());
+                }
+            }
             if (headers.getValue("Start-Class") != null) {
                 declaredMain = headers.getValue("Start-Class");
                 unpackSpringBoot(jar);

@@ -57,7 +57,7 @@ public final class CountingApp {
     /** The resource with the jar's release. Some releases are faulty. */
     public static final String RELEASE = "counting-release.txt";
 
-    public static final int PARTITIONS = 3;
+    private static final int PARTITIONS = 3;
 
     private static Path events;
     private static boolean hasThrown;
@@ -145,7 +145,7 @@ public final class CountingApp {
         }
     }
 
-    public static Topology topology(String input, String countsStore) {
+    private static Topology topology(String input, String countsStore) {
         StreamsBuilder builder = new StreamsBuilder();
         KGroupedStream<String, String> byKey = builder.stream(input, Consumed.with(Serdes.String(), Serdes.String()))
                 .peek((_, value) -> obey(value))
@@ -202,7 +202,7 @@ public final class CountingApp {
     }
 
     /** Returns the results of many interactive queries, one on each line. */
-    public static String queries(KafkaStreams streams) {
+    private static String queries(KafkaStreams streams) {
         var counts = store(streams, "counts", QueryableStoreTypes.<String, Long>keyValueStore());
         var timed = store(streams, "counts", QueryableStoreTypes.<String, Long>timestampedKeyValueStore());
         var minutes = store(streams, "minutes", QueryableStoreTypes.<String, Long>windowStore());
