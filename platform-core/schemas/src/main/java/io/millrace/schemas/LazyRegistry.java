@@ -11,7 +11,8 @@ import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.schema.RegisteredSchema;
 import io.millrace.api.schema.SchemaRegistry;
-import io.millrace.schemas.connect.AvroConverter;
+import io.millrace.schemas.connect.RegistryConverter;
+import io.millrace.schemas.format.SchemaType;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +63,21 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
 
     @Override
     public <C> C newAvroConverter(Class<C> converterInterface) {
-        return converterInterface.cast(new AvroConverter(() -> open().client()));
+        return newConverter(SchemaType.AVRO, converterInterface);
+    }
+
+    @Override
+    public <C> C newProtobufConverter(Class<C> converterInterface) {
+        return newConverter(SchemaType.PROTOBUF, converterInterface);
+    }
+
+    @Override
+    public <C> C newJsonSchemaConverter(Class<C> converterInterface) {
+        return newConverter(SchemaType.JSON, converterInterface);
+    }
+
+    private <C> C newConverter(SchemaType type, Class<C> converterInterface) {
+        return converterInterface.cast(new RegistryConverter(type, () -> open().client()));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.millrace.connect.catalog;
 
 import io.millrace.api.plugin.Plugin;
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.connect.converters.AvroConverter;
+import io.millrace.connect.converters.RegistryConverter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -126,10 +126,11 @@ public final class Catalog {
         return found.isEmpty() ? standIn(kinds, name) : found;
     }
 
-    /** The built-in Avro converter is the last choice, so that it never hides a plugin's class or makes its alias ambiguous. */
+    /** The built-in converters for schemas are the last choice, so that they never hide a plugin's class or make its alias ambiguous. */
     private static List<Entry> standIn(Set<Kind> kinds, String name) {
-        boolean isMeant = kinds.contains(Kind.CONVERTER) && (name.equals(AvroConverter.CONFLUENT_NAME) || Kind.CONVERTER.means(name, AvroConverter.CONFLUENT_NAME));
-        return isMeant ? List.of(new Entry(Kind.CONVERTER, new Provided(null, AvroConverter.class.getName()), AvroConverter.CONFLUENT_NAME)) : List.of();
+        return RegistryConverter.STAND_INS.entrySet().stream()
+                .filter(standIn -> kinds.contains(Kind.CONVERTER) && (name.equals(standIn.getKey()) || Kind.CONVERTER.means(name, standIn.getKey())))
+                .map(standIn -> new Entry(Kind.CONVERTER, new Provided(null, standIn.getValue()), standIn.getKey())).toList();
     }
 
     private Entry usual(List<Entry> meant) {

@@ -9,7 +9,7 @@ import io.millrace.connect.catalog.VersionRequirement;
 import io.millrace.connect.config.ConnectorConfig;
 import io.millrace.connect.config.NodeDefaults;
 import io.millrace.connect.config.Variables;
-import io.millrace.connect.converters.AvroConverter;
+import io.millrace.connect.converters.RegistryConverter;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -99,19 +99,21 @@ public final class PluginConverters implements RecordConverters {
     private boolean isFromPlugin(Choice choice) {
         try {
             return find(choice)
-                    .filter(provided -> provided.plugin() != null || isAvro(provided) && hasExternalRegistry(choice))
+                    .filter(provided -> provided.plugin() != null || isStandIn(provided) && hasExternalRegistry(choice))
                     .isPresent();
         } catch (Catalog.LookupException | IllegalArgumentException e) {
             return false;
         }
     }
 
-    private static boolean isAvro(Provided provided) {
-        return provided.className().equals(AvroConverter.class.getName());
+    private static boolean isStandIn(Provided provided) {
+        return RegistryConverter.STAND_INS.containsValue(provided.className());
     }
 
     private static boolean hasExternalRegistry(Choice choice) {
-        return !choice.settings().getOrDefault(AvroConverter.URL_SETTING, "").isBlank();
+        return !choice.settings()
+                .getOrDefault(RegistryConverter.URL_SETTING, "")
+                .isBlank();
     }
 
     private Optional<Provided> find(Choice choice) {
@@ -178,7 +180,7 @@ public final class PluginConverters implements RecordConverters {
     /** Omits the converter for the built-in registry, which would read schemas without the caller's ACLs. */
     private Provided provided(Choice converter) {
         return find(converter)
-                .filter(provided -> !isAvro(provided) || hasExternalRegistry(converter))
+                .filter(provided -> !isStandIn(provided) || hasExternalRegistry(converter))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "converter " + converter.name() + " was not found; install its plugin or correct the name"));
     }

@@ -37,4 +37,10 @@ public interface SchemaRegistry {
      * @param converterInterface Kafka's {@code Converter}, on which this API does not depend
      */
     <C> C newAvroConverter(Class<C> converterInterface);
+
+    /** Like {@link #newAvroConverter}, for Protobuf. */
+    <C> C newProtobufConverter(Class<C> converterInterface);
+
+    /** Like {@link #newAvroConverter}, for JSON Schema. */
+    <C> C newJsonSchemaConverter(Class<C> converterInterface);
 }

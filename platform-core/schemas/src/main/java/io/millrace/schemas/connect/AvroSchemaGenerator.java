@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Date;
@@ -98,7 +97,7 @@ final class AvroSchemaGenerator {
         ObjectNode entry = type.put("type", "array")
                 .putObject("items")
                 .put("type", "record")
-                .put("name", unique(NAMESPACE + MAP_ENTRY, usedNames))
+                .put("name", Identifiers.unique(NAMESPACE + MAP_ENTRY, usedNames))
                 .put(INTERNAL_TYPE, MAP_ENTRY);
         entry.withArray("fields").addObject().put("name", "key").set("type", type(schema.keySchema()));
         entry.withArray("fields").addObject().put("name", "value").set("type", type(schema.valueSchema()));
@@ -110,11 +109,11 @@ final class AvroSchemaGenerator {
         if (recordNames.containsKey(definition)) {
             return TextNode.valueOf(recordNames.get(definition));
         }
-        String name = unique(fullName(schema), usedNames);
+        String name = Identifiers.unique(fullName(schema), usedNames);
         recordNames.put(definition, name);
         ObjectNode record = Json.object().put("type", "record").put("name", name);
         ArrayNode fields = record.putArray("fields");
-        List<String> fieldNames = fieldNames(schema);
+        List<String> fieldNames = Identifiers.ofFields(schema);
         for (Field field : schema.fields()) {
             ObjectNode json = fields.addObject()
                     .put("name", fieldNames.get(field.index()))
@@ -135,34 +134,8 @@ final class AvroSchemaGenerator {
         if (schema.name() == null) {
             return UNNAMED;
         }
-        String name = Stream.of(schema.name().split("\\.", -1))
-                .map(AvroSchemaGenerator::identifier)
-                .collect(Collectors.joining("."));
+        String name = Identifiers.qualified(schema.name());
         return name.contains(".") || usedNames.isEmpty() ? name : NAMESPACE + name;
-    }
-
-    private static List<String> fieldNames(Schema struct) {
-        // Valid names are taken first, so that adding a column never renames another.
-        Set<String> used = struct.fields().stream()
-                .map(Field::name)
-                .filter(name -> identifier(name).equals(name))
-                .collect(Collectors.toCollection(HashSet::new));
-        return struct.fields().stream()
-                .map(Field::name)
-                .map(name -> identifier(name).equals(name) ? name : unique(identifier(name), used))
-                .toList();
-    }
-
-    private static String identifier(String name) {
-        return name.replaceAll("\\W", "_").replaceFirst("^(?=\\d|$)", "_");
-    }
-
-    private static String unique(String name, Set<String> used) {
-        String candidate = name;
-        for (int suffix = 2; !used.add(candidate); suffix++) {
-            candidate = name + suffix;
-        }
-        return candidate;
     }
 
     private static void addLogicalType(Schema schema, ObjectNode type) {
@@ -214,7 +187,7 @@ final class AvroSchemaGenerator {
                         .map(values -> Json.array().addAll(values));
             case Struct struct ->
                 object(
-                        fieldNames(schema),
+                        Identifiers.ofFields(schema),
                         schema.fields().stream().map(field -> json(field.schema(), struct.get(field.name()))));
             case Map<?, ?> map
             when hasStringKeys(schema) ->

@@ -40,7 +40,7 @@ import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.errors.DataException;
 
 /** Decodes the data of one Avro schema to Connect values. Immutable. */
-final class AvroToConnect {
+final class AvroToConnect implements RecordDecoder {
 
     /** A union of several types is a struct of this name, with an optional field per type. */
     private static final String UNION = NAMESPACE + "Union";
@@ -54,8 +54,8 @@ final class AvroToConnect {
         this.connect = translate(avro, new HashSet<>()).build();
     }
 
-    /** @throws InvalidDataException if the payload was not written with this schema */
-    SchemaAndValue decode(ByteBuffer payload) {
+    @Override
+    public SchemaAndValue decode(ByteBuffer payload) {
         ByteBuffer encoded = avro.getType() == Schema.Type.BYTES ? BareBytes.withLength(payload) : payload;
         return new SchemaAndValue(connect, AvroInput.read(encoded, input -> read(avro, connect, input)));
     }

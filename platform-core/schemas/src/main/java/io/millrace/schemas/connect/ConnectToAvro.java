@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.schemas.avro.BareBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.kafka.connect.data.Field;
@@ -15,7 +17,7 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 
 /** Encodes the values of one Connect schema directly, without building Avro's records. Immutable. */
-final class ConnectToAvro {
+final class ConnectToAvro implements RecordEncoder {
 
     private interface ValueWriter {
         void write(Object value, Encoder out) throws IOException;
@@ -34,22 +36,25 @@ final class ConnectToAvro {
         this.writer = required(schema);
     }
 
-    String schemaText() {
+    @Override
+    public String schemaText() {
         return avroSchema.toString();
     }
 
     /** Returns the full name of a record, or else the name of the type. */
-    String name() {
-        return avroSchema.path("name").asText(avroSchema.path("type").asText(avroSchema.asText()));
+    @Override
+    public Optional<String> recordName() {
+        return Optional.of(
+                avroSchema.path("name").asText(avroSchema.path("type").asText(avroSchema.asText())));
     }
 
-    /** @throws DataException if the value does not match the schema */
-    byte[] encode(Object value) {
+    @Override
+    public byte[] encode(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try {
             writer.write(value, EncoderFactory.get().directBinaryEncoder(bytes, null));
-        } catch (IOException | ClassCastException e) {
-            throw new DataException("the value does not match its schema: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return isBareBytes ? BareBytes.withoutLength(bytes.toByteArray()) : bytes.toByteArray();
     }

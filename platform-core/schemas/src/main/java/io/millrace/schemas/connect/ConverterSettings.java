@@ -1,12 +1,14 @@
 package io.millrace.schemas.connect;
 
+import io.millrace.schemas.format.SchemaType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.errors.DataException;
 
 /** The settings of a converter, under the names that Confluent's has. Any other setting is rejected. */
 final class ConverterSettings {
@@ -17,12 +19,22 @@ final class ConverterSettings {
     private static final String AUTO_REGISTER = "auto.register.schemas";
     private static final String NORMALIZE = "normalize.schemas";
     private static final String KEEP_NULLS = "ignore.default.for.nullables";
+    private static final String WRAP_NULLABLES = "wrapper.for.nullables";
+    private static final String NUMERIC_ENUMS = "int.for.enums";
+    private static final String FLATTEN_UNIONS = "flatten.unions";
+    private static final String INDEX_UNIONS = "generate.index.for.unions";
+    private static final String DECIMAL_FORMAT = "decimal.format";
+    private static final String OPEN_OBJECTS = "object.additional.properties";
+    private static final String REPLACE_NULLS = "replace.null.with.default";
+    private static final String VALIDATE_JSON = "json.fail.invalid.schema";
+    private static final String TRUE = "(?i)true";
+    private static final String FALSE = "(?i)false";
     private static final String BOOLEAN = "(?i)true|false";
     private static final String STRATEGIES =
             "(io\\.confluent\\.kafka\\.serializers\\.subject\\.)?(Topic|Record|TopicRecord)NameStrategy";
 
     /** The values that each setting may have, as a regular expression. */
-    private static final Map<String, String> ALLOWED = Map.ofEntries(
+    private static final Map<String, String> COMMON = Map.ofEntries(
             Map.entry(URL, "https?://\\S+( *, *https?://\\S+)*|"),
             Map.entry(CREDENTIALS_SOURCE, "USER_INFO"),
             Map.entry(USER_INFO, ".*"),
@@ -32,30 +44,52 @@ final class ConverterSettings {
             Map.entry(KEEP_NULLS, BOOLEAN),
             Map.entry("key.subject.name.strategy", STRATEGIES),
             Map.entry("value.subject.name.strategy", STRATEGIES),
-            // These have one behavior here.
-            Map.entry("connect.meta.data", "true"),
-            Map.entry("enhanced.avro.schema.support", "false"),
-            Map.entry("scrub.invalid.names", "true"),
-            Map.entry("use.latest.version", "false"),
+            Map.entry("connect.meta.data", TRUE),
+            Map.entry("use.latest.version", FALSE),
             // These are meant for the runtime or for JsonConverter, and are often left in a configuration.
             Map.entry("plugin.version", ".*"),
             Map.entry("schemas.enable", BOOLEAN));
+
+    private static final Map<SchemaType, Map<String, String>> BY_FORMAT = Map.of(
+            SchemaType.AVRO,
+            Map.of("enhanced.avro.schema.support", FALSE, "scrub.invalid.names", TRUE),
+            SchemaType.PROTOBUF,
+            Map.ofEntries(
+                    Map.entry(WRAP_NULLABLES, BOOLEAN),
+                    Map.entry(NUMERIC_ENUMS, BOOLEAN),
+                    Map.entry(FLATTEN_UNIONS, BOOLEAN),
+                    Map.entry(INDEX_UNIONS, BOOLEAN),
+                    Map.entry("enhanced.protobuf.schema.support", TRUE),
+                    Map.entry("generate.struct.for.nulls", FALSE),
+                    Map.entry("optional.for.nullables", TRUE),
+                    Map.entry("scrub.invalid.names", TRUE),
+                    Map.entry("wrapper.for.raw.primitives", TRUE)),
+            SchemaType.JSON,
+            Map.ofEntries(
+                    Map.entry(DECIMAL_FORMAT, "(?i)BASE64|NUMERIC"),
+                    Map.entry(OPEN_OBJECTS, BOOLEAN),
+                    Map.entry(REPLACE_NULLS, BOOLEAN),
+                    Map.entry(VALIDATE_JSON, BOOLEAN),
+                    Map.entry("use.optional.for.nonrequired", TRUE)));
 
     private final Map<String, String> values = new HashMap<>();
     private final String part;
 
     /** @throws ConfigException naming a setting that cannot be honored, without its value, which may be a secret */
-    ConverterSettings(Map<String, ?> settings, boolean isKey) {
+    ConverterSettings(SchemaType type, Map<String, ?> settings, boolean isKey) {
+        Map<String, String> allowed = new TreeMap<>(COMMON);
+        allowed.putAll(BY_FORMAT.get(type));
         part = isKey ? "key" : "value";
         settings.forEach(
                 (name, value) -> values.put(name, Objects.toString(value, "").strip()));
         values.forEach((name, value) -> {
-            if (!ALLOWED.containsKey(name)) {
-                throw new ConfigException("the Avro converter does not support the setting " + name
-                        + "; its settings are " + new TreeSet<>(ALLOWED.keySet()));
+            if (!allowed.containsKey(name)) {
+                throw new ConfigException("the " + type + " converter does not support the setting " + name
+                        + "; its settings are " + allowed.keySet());
             }
-            if (!value.matches(ALLOWED.get(name))) {
-                throw new ConfigException("the Avro converter's setting " + name + " must match " + ALLOWED.get(name));
+            if (!value.matches(allowed.get(name))) {
+                throw new ConfigException("the " + type + " converter's setting " + name + " must match "
+                        + allowed.get(name).replace("(?i)", ""));
             }
         });
     }
@@ -83,15 +117,50 @@ final class ConverterSettings {
 
     /** Unlike Confluent's converter, this one does not replace a column's NULL with its default unless told to. */
     boolean keepsNulls() {
-        return flag(KEEP_NULLS, true);
+        return flag(KEEP_NULLS, true) && !flag(REPLACE_NULLS, false);
     }
 
-    String subject(String topic, String recordName) {
+    boolean wrapsNullables() {
+        return flag(WRAP_NULLABLES, false);
+    }
+
+    boolean hasNumericEnums() {
+        return flag(NUMERIC_ENUMS, false);
+    }
+
+    boolean flattensUnions() {
+        return flag(FLATTEN_UNIONS, false);
+    }
+
+    boolean indexesUnions() {
+        return flag(INDEX_UNIONS, true);
+    }
+
+    boolean hasNumericDecimals() {
+        return values.getOrDefault(DECIMAL_FORMAT, "").equalsIgnoreCase("NUMERIC");
+    }
+
+    /** Unlike in Confluent's converter, objects are closed by default, because only those can gain a column. */
+    boolean hasOpenObjects() {
+        return flag(OPEN_OBJECTS, false);
+    }
+
+    boolean validatesJson() {
+        return flag(VALIDATE_JSON, false);
+    }
+
+    String subject(String topic, RecordEncoder encoder) {
         return switch (values.getOrDefault(part + ".subject.name.strategy", "").replaceFirst(".*\\.", "")) {
-            case "RecordNameStrategy" -> recordName;
-            case "TopicRecordNameStrategy" -> topic + "-" + recordName;
+            case "RecordNameStrategy" -> recordName(topic, encoder);
+            case "TopicRecordNameStrategy" -> topic + "-" + recordName(topic, encoder);
             default -> topic + "-" + part;
         };
+    }
+
+    private String recordName(String topic, RecordEncoder encoder) {
+        return encoder.recordName()
+                .orElseThrow(() -> new DataException("the schema of a record for topic " + topic
+                        + " has no name, which " + part + ".subject.name.strategy requires"));
     }
 
     private boolean flag(String name, boolean fallback) {

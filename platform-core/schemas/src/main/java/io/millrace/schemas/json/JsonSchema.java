@@ -85,8 +85,13 @@ public final class JsonSchema implements ParsedSchema {
 
     @Override
     public byte[] encode(JsonNode value, JsonStyle style) {
-        validator().check(value);
+        validate(value);
         return Json.bytes(value);
+    }
+
+    /** @throws InvalidDataException if the value violates this schema */
+    public void validate(JsonNode value) {
+        validator().check(value);
     }
 
     synchronized Validator validator() {

@@ -62,7 +62,7 @@ public final class Subschema {
     }
 
     /** Returns the values of {@code const} or {@code enum}; empty if it has neither. */
-    Optional<List<JsonNode>> literals() {
+    public Optional<List<JsonNode>> literals() {
         Stream<JsonNode> listed = get("enum").valueStream();
         if (has("const")) {
             boolean isListed = !has("enum") || listed.anyMatch(value -> Shape.isSameValue(value, get("const")));

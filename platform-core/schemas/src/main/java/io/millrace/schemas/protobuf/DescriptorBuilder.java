@@ -24,11 +24,13 @@ import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import io.millrace.schemas.format.InvalidSchemaException;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -50,6 +52,7 @@ final class DescriptorBuilder {
                     .collect(Collectors.toUnmodifiableMap(DescriptorBuilder::keyword, type -> type));
 
     private final Set<String> customOptions = new HashSet<>();
+    private final Map<String, Map<String, String>> parameters = new HashMap<>();
     private boolean isProto3;
 
     /** Returns a scalar type's name in a {@code .proto} file. */
@@ -59,6 +62,11 @@ final class DescriptorBuilder {
 
     Set<String> customOptions() {
         return Set.copyOf(customOptions);
+    }
+
+    /** Returns the {@link MetaOptions} of messages and fields, by their name without the package. */
+    Map<String, Map<String, String>> parameters() {
+        return parameters;
     }
 
     FileDescriptorProto file(String name, ProtoFileElement tree) {
@@ -266,6 +274,7 @@ final class DescriptorBuilder {
                     : optionValue(field, option.getValue().toString());
             if (value == null) {
                 customOptions.add(path + " " + option);
+                parameters.computeIfAbsent(path, _ -> new TreeMap<>()).putAll(MetaOptions.read(option));
             } else {
                 target.get().setField(field, value);
             }

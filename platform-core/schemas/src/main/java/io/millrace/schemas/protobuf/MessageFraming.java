@@ -4,7 +4,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.Message;
 import io.millrace.schemas.format.InvalidDataException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,10 +38,10 @@ public final class MessageFraming {
         return types.get(index);
     }
 
-    /** Serializes a message whose type is the first of its file. */
-    public static byte[] writeFirst(Message message) {
-        byte[] payload = new byte[1 + message.getSerializedSize()];
-        message.toByteString().copyTo(payload, 1);
+    /** Frames a serialized message whose type is the first of its file. */
+    public static byte[] writeFirst(byte[] message) {
+        byte[] payload = new byte[1 + message.length];
+        System.arraycopy(message, 0, payload, 1, message.length);
         return payload;
     }
 }

@@ -8,14 +8,16 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * A linked {@code .proto} file.
  *
  * @param customOptions the options in parentheses with their places, which the descriptor does not hold
+ * @param parameters the {@link MetaOptions} of the file and its imports, by the full name of a message or field
  */
-record ProtoFile(FileDescriptor descriptor, Set<String> customOptions) {
+record ProtoFile(FileDescriptor descriptor, Set<String> customOptions, Map<String, Map<String, String>> parameters) {
 
     /** Returns the descriptor as protoc writes it: every field has its type, and type names are fully qualified. */
     FileDescriptorProto qualified() {

@@ -56,6 +56,7 @@ final class ProtoLinker {
 
     private final Map<String, String> imports;
     private final Map<String, FileDescriptor> linked = new HashMap<>();
+    private final Map<String, Map<String, String>> parameters = new HashMap<>();
     private final Set<String> started = new HashSet<>();
 
     ProtoLinker(Map<String, String> imports) {
@@ -74,7 +75,9 @@ final class ProtoLinker {
             FileDescriptorProto proto = builder.file(name, tree);
             FileDescriptor[] dependencies =
                     proto.getDependencyList().stream().map(this::dependency).toArray(FileDescriptor[]::new);
-            return new ProtoFile(FileDescriptor.buildFrom(proto, dependencies), builder.customOptions());
+            String scope = proto.getPackage().isEmpty() ? "" : proto.getPackage() + ".";
+            builder.parameters().forEach((path, values) -> parameters.put(scope + path, values));
+            return new ProtoFile(FileDescriptor.buildFrom(proto, dependencies), builder.customOptions(), parameters);
         } catch (DescriptorValidationException | RuntimeException e) {
             throw new InvalidSchemaException(
                     Objects.toString(e.getMessage(), e.toString()).replace(" in " + ROOT + ":", " at "), e);

@@ -189,7 +189,7 @@ final class ProtoPrinter {
         return options.isEmpty() ? "" : " [" + String.join(", ", options) + "]";
     }
 
-    private static String quote(String value) {
+    static String quote(String value) {
         return '"' + TextFormat.escapeDoubleQuotesAndBackslashes(value).replace("\n", "\\n") + '"';
     }
 

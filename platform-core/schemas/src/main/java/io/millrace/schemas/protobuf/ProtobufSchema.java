@@ -3,6 +3,7 @@ package io.millrace.schemas.protobuf;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
@@ -135,7 +136,12 @@ public final class ProtobufSchema implements ParsedSchema {
         if (!message.isInitialized()) {
             throw new InvalidDataException("the fields " + message.findInitializationErrors() + " are required");
         }
-        return MessageFraming.writeFirst(message.build());
+        return MessageFraming.writeFirst(message.build().toByteArray());
+    }
+
+    /** Returns the {@link MetaOptions} of a message or a field. */
+    public Map<String, String> parameters(GenericDescriptor element) {
+        return file.parameters().getOrDefault(element.getFullName(), Map.of());
     }
 
     /** @throws InvalidDataException if the file declares no message */

@@ -3,8 +3,11 @@ package io.millrace.schemas.connect;
 import io.millrace.api.schema.WireFormat;
 import io.millrace.schemas.avro.AvroSchema;
 import io.millrace.schemas.format.InvalidDataException;
+import io.millrace.schemas.format.InvalidSchemaException;
 import io.millrace.schemas.format.ParsedSchema;
 import io.millrace.schemas.format.SchemaType;
+import io.millrace.schemas.json.JsonSchema;
+import io.millrace.schemas.protobuf.ProtobufSchema;
 import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.SchemaSource;
@@ -21,8 +24,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.storage.Converter;
 
-/** Converts between Connect data and Avro with a schema id. For one task, on one thread at a time. */
-public final class AvroConverter implements Converter {
+/** Converts between Connect data and one format with a schema id. For one task, on one thread at a time. */
+public final class RegistryConverter implements Converter {
 
     private static final int MAX_CACHED_SCHEMAS = 1000;
     /** Outlasts a broker's failover, so that {@code errors.tolerance=all} does not skip records because of one. */
@@ -30,25 +33,27 @@ public final class AvroConverter implements Converter {
 
     private record TopicSchema(String topic, Schema schema) {}
 
-    private record Output(Schema schema, int id, ConnectToAvro writer) {}
+    private record Output(Schema schema, int id, RecordEncoder writer) {}
 
+    private final SchemaType type;
     private final Supplier<SchemaClient> builtIn;
     private final Map<TopicSchema, Output> outputs = new HashMap<>();
     /** Spares a topic's records the comparison of schemas while they share one instance. */
     private final Map<String, Output> lastOutputs = new HashMap<>();
 
-    private final Map<Integer, AvroToConnect> inputs = new HashMap<>();
+    private final Map<Integer, RecordDecoder> inputs = new HashMap<>();
     private ConverterSettings settings;
     private Supplier<SchemaClient> registry;
 
     /** @param builtIn returns the client of this node's registry */
-    public AvroConverter(Supplier<SchemaClient> builtIn) {
+    public RegistryConverter(SchemaType type, Supplier<SchemaClient> builtIn) {
+        this.type = type;
         this.builtIn = builtIn;
     }
 
     @Override
     public void configure(Map<String, ?> values, boolean isKey) {
-        settings = new ConverterSettings(values, isKey);
+        settings = new ConverterSettings(type, values, isKey);
         SchemaClient remote =
                 settings.urls().isEmpty() ? null : new RestSchemaClient(settings.urls(), settings.userInfo());
         registry = remote == null ? builtIn : () -> remote;
@@ -60,8 +65,8 @@ public final class AvroConverter implements Converter {
             return null;
         }
         if (schema == null) {
-            throw new DataException(
-                    "a record for topic " + topic + " has no schema, which Avro requires; use JsonConverter for it");
+            throw new DataException("a record for topic " + topic
+                    + " has no schema, which this converter requires; use JsonConverter for it");
         }
         Output output = lastOutputs.get(topic);
         if (output == null || output.schema() != schema) {
@@ -69,14 +74,22 @@ public final class AvroConverter implements Converter {
             output = new Output(schema, known.id(), known.writer());
             lastOutputs.put(topic, output);
         }
-        return WireFormat.frame(output.id(), output.writer().encode(value));
+        try {
+            return WireFormat.frame(output.id(), output.writer().encode(value));
+        } catch (ClassCastException e) {
+            throw new DataException("the value does not match its schema: " + e.getMessage(), e);
+        }
     }
 
     private Output register(TopicSchema key) {
-        ConnectToAvro writer = new ConnectToAvro(key.schema(), settings.keepsNulls());
+        RecordEncoder writer = switch (type) {
+            case AVRO -> new ConnectToAvro(key.schema(), settings.keepsNulls());
+            case PROTOBUF -> new ConnectToProtobuf(key.schema(), settings);
+            case JSON -> new ConnectToJsonSchema(key.schema(), settings);
+        };
         Registration registration = new Registration(
-                settings.subject(key.topic(), writer.name()),
-                new SchemaSource(SchemaType.AVRO, writer.schemaText(), List.of()),
+                settings.subject(key.topic(), writer),
+                new SchemaSource(type, writer.schemaText(), List.of()),
                 settings.normalizes(),
                 0,
                 0);
@@ -95,18 +108,22 @@ public final class AvroConverter implements Converter {
                         + " does not begin with a schema id; it was not written with a schema registry"));
         try {
             return cached(inputs, id, this::fetch).decode(WireFormat.payload(bytes));
-        } catch (InvalidDataException e) {
+        } catch (InvalidDataException | InvalidSchemaException e) {
             throw new DataException("schema " + id + ": " + e.getMessage(), e);
         }
     }
 
-    private AvroToConnect fetch(int id) {
+    private RecordDecoder fetch(int id) {
         ParsedSchema schema = withRetries(client -> client.byId(id))
                 .orElseThrow(() -> new DataException("schema " + id + " does not exist"));
-        if (schema instanceof AvroSchema avro) {
-            return new AvroToConnect(avro);
+        if (schema.type() != type) {
+            throw new DataException("schema " + id + " has the type " + schema.type() + ", not " + type);
         }
-        throw new DataException("schema " + id + " has the type " + schema.type() + ", not AVRO");
+        return switch (type) {
+            case AVRO -> new AvroToConnect((AvroSchema) schema);
+            case PROTOBUF -> new ProtobufToConnect((ProtobufSchema) schema, settings);
+            case JSON -> new JsonSchemaToConnect((JsonSchema) schema, settings);
+        };
     }
 
     private static <K, V> V cached(Map<K, V> cache, K key, Function<K, V> load) {
