@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static io.millrace.itest.RegistryClient.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -15,6 +16,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +55,9 @@ class SchemaRegistryFaultsIT {
                 .await(
                         "three replicas of the topics",
                         TIMEOUT,
-                        () -> isFullyReplicated("_schemas") && isFullyReplicated("__transaction_state"));
+                        () -> isFullyReplicated("_schemas")
+                                && isFullyReplicated("_schemas-highest-id")
+                                && isFullyReplicated("__transaction_state"));
 
         try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> results = IntStream.range(0, NODES)
@@ -87,6 +94,33 @@ class SchemaRegistryFaultsIT {
         int id = registry.register("validated-value", "AVRO", numbered(1000));
 
         assertThat(registry.acceptedIds("validated", List.of(id, 1, id + 1))).containsExactly(id);
+    }
+
+    @Test
+    void noIdIsAssignedAgainAfterTheTopicWasDeleted() throws Exception {
+        nodes.add(Millrace.start(data(0)));
+        RegistryClient registry = RegistryClient.of(nodes.getFirst());
+        assertThat(registry.register("a", "AVRO", numbered(1))).isEqualTo(1);
+        try (Admin admin = Admin.create(ClientSettings.of(nodes.getFirst().bootstrap(), Map.of()))) {
+            ConfigEntry retention = new ConfigEntry("cleanup.policy", "delete");
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, "_schemas"),
+                            List.of(new AlterConfigOp(retention, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            assertThatThrownBy(() -> registry.register("b", "AVRO", numbered(2)))
+                    .hasMessageContaining("cleanup.policy=compact");
+
+            admin.deleteTopics(List.of("_schemas")).all().get();
+            assertThat(registry.register("b", "AVRO", numbered(2))).isEqualTo(2);
+            admin.deleteTopics(List.of("_schemas")).all().get();
+        }
+        nodes.getFirst().kill();
+        nodes.set(0, Millrace.start(data(0)));
+
+        assertThat(RegistryClient.of(nodes.getFirst()).register("c", "AVRO", numbered(3)))
+                .isEqualTo(3);
+        assertThat(nodes.getFirst().output()).contains("ids up to 2 were assigned");
     }
 
     private Path data(int node) {

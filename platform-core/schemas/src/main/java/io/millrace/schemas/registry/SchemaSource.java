@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.schemas.format.Json;
 import io.millrace.schemas.format.SchemaType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -30,13 +31,13 @@ public record SchemaSource(SchemaType type, String text, List<Reference> referen
      * @throws IllegalArgumentException if a member is missing or the type is unknown
      */
     public static SchemaSource fromJson(JsonNode json) {
-        List<Reference> references = json.path("references")
-                .valueStream()
-                .map(reference -> new Reference(
-                        reference.required("name").asText(),
-                        reference.required("subject").asText(),
-                        reference.required("version").asInt()))
-                .toList();
+        List<Reference> references = new ArrayList<>();
+        for (JsonNode reference : json.path("references")) {
+            references.add(new Reference(
+                    reference.required("name").asText(),
+                    reference.required("subject").asText(),
+                    reference.required("version").asInt()));
+        }
         return new SchemaSource(
                 SchemaType.valueOf(json.path("schemaType").asText("AVRO")),
                 json.required("schema").asText(),

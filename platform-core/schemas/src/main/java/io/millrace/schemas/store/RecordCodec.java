@@ -8,8 +8,10 @@ import io.millrace.schemas.format.Json;
 import io.millrace.schemas.registry.Change;
 import io.millrace.schemas.registry.CompatibilityLevel;
 import io.millrace.schemas.registry.Config;
+import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.Mode;
 import io.millrace.schemas.registry.Registrar;
+import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SchemaSource;
 import io.millrace.schemas.registry.SubjectVersion;
@@ -34,6 +36,7 @@ final class RecordCodec {
     /** The subject of the NOOP record that holds the highest id. Other registries skip NOOP records. */
     private static final String HIGHEST_ID = "millrace.highest.id";
 
+    private static final Set<String> KEY_TYPES = Set.of("SCHEMA", "CONFIG", "MODE", "DELETE_SUBJECT", "NOOP");
     private static final Set<String> VERSION_MEMBERS =
             Set.of("subject", "version", "id", "schemaType", "references", "schema", "deleted");
 
@@ -43,18 +46,53 @@ final class RecordCodec {
      */
     private final Map<String, Set<String>> otherSpellings = new ConcurrentHashMap<>();
 
+    /** Why the latest record of a key cannot be read, by that key. */
+    private final Map<String, String> unreadable = new ConcurrentHashMap<>();
+
     /**
      * @return empty for a record of a feature that this registry does not have
      * @throws IllegalArgumentException if the record is malformed
      */
     Optional<Change> decode(byte[] keyBytes, byte[] valueBytes) {
         JsonNode key = Json.parse(Objects.requireNonNullElse(keyBytes, new byte[0]));
-        JsonNode value = valueBytes == null ? null : Json.parse(valueBytes);
+        String spelling = new String(keyBytes, UTF_8);
+        try {
+            Optional<Change> change = decode(key, spelling, valueBytes);
+            unreadable.remove(spelling);
+            return change;
+        } catch (IllegalArgumentException e) {
+            if (valueBytes == null) {
+                unreadable.remove(spelling);
+            } else {
+                unreadable.put(spelling, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    /** @throws RegistryException if a record was skipped, because it may hold an id or a rule that a write must respect */
+    void requireReadable() {
+        unreadable.forEach((key, reason) -> {
+            throw new RegistryException(
+                    ErrorCode.STORE_FAILED,
+                    "the registry is read-only, because the record with the key " + key
+                            + " in its topic cannot be read: " + reason
+                            + "; produce a corrected record or a tombstone with that key");
+        });
+    }
+
+    void forgetUnreadableRecords() {
+        unreadable.clear();
+    }
+
+    private Optional<Change> decode(JsonNode key, String spelling, byte[] valueBytes) {
         String subject = key.path("subject").asText(RegistryState.GLOBAL);
-        if (Registrar.hasContext(subject)) {
+        String type = key.path("keytype").asText();
+        if (Registrar.hasContext(subject) || !KEY_TYPES.contains(type)) {
             return Optional.empty();
         }
-        Change change = switch (key.path("keytype").asText()) {
+        JsonNode value = valueBytes == null ? null : Json.parse(valueBytes);
+        Change change = switch (type) {
             case "SCHEMA" ->
                 value == null
                         ? new Change.RemoveVersion(
@@ -70,14 +108,12 @@ final class RecordCodec {
                         ? null
                         : new Change.DeleteSubject(
                                 subject, value.required("version").asInt());
-            case "NOOP" ->
+            default ->
                 subject.equals(HIGHEST_ID) && value != null
                         ? new Change.PutHighestId(value.required("id").asInt())
                         : null;
-            default -> null;
         };
         if (change != null && value != null) {
-            String spelling = new String(keyBytes, UTF_8);
             String ownSpelling = key(change).toString();
             if (!spelling.equals(ownSpelling)) {
                 otherSpellings
@@ -91,16 +127,25 @@ final class RecordCodec {
     private static SubjectVersion version(JsonNode value) {
         SchemaSource source = SchemaSource.fromJson(value);
         Map<String, JsonNode> extensions = new HashMap<>();
-        value.propertyStream()
-                .filter(member -> !VERSION_MEMBERS.contains(member.getKey()))
-                .forEach(member -> extensions.put(member.getKey(), member.getValue()));
+        for (Map.Entry<String, JsonNode> member : value.properties()) {
+            if (!VERSION_MEMBERS.contains(member.getKey())) {
+                extensions.put(member.getKey(), member.getValue());
+            }
+        }
         return new SubjectVersion(
                 value.required("subject").asText(),
-                value.required("version").asInt(),
-                value.required("id").asInt(),
+                integer(value, "version"),
+                integer(value, "id"),
                 source,
                 value.path("deleted").asBoolean(),
                 Map.copyOf(extensions));
+    }
+
+    private static int integer(JsonNode value, String member) {
+        if (!value.path(member).isInt()) {
+            throw new IllegalArgumentException("its " + member + " is not an integer");
+        }
+        return value.get(member).intValue();
     }
 
     private static Config config(JsonNode value) {

@@ -7,6 +7,7 @@ import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SubjectVersion;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -65,6 +66,8 @@ public final class RegistryStore implements AutoCloseable {
     private final Lock writerLock = new ReentrantLock(true);
     /** Whether this node was the log's writer when it last tried. Guarded by the writer lock. */
     private boolean isWriter;
+    /** The highest id of the writers before this one. Guarded by the writer lock. */
+    private int inheritedId;
 
     /** @param takeOverAdvice the error for a write to a log that another registry has filled; null to allow it */
     public RegistryStore(SchemaLog log, Backoff backoff, String takeOverAdvice) {
@@ -176,10 +179,19 @@ public final class RegistryStore implements AutoCloseable {
             throw new RegistryException(ErrorCode.NOT_PERMITTED, takeOverAdvice);
         }
         if (!isWriter) {
-            log.fenceOtherWriters();
+            inheritedId = log.fenceOtherWriters();
             isWriter = true;
         }
-        Decision<T> decision = read(state -> withHighestId(command.apply(state), state));
+        int loggedId = read(RegistryState::highestId);
+        if (loggedId < inheritedId) {
+            LOG.error(
+                    "the schema topic was deleted or has lost records: ids up to {} were assigned, but its highest is"
+                            + " {}; records with the lost ids cannot be read until their schemas are imported again",
+                    inheritedId,
+                    loggedId);
+            replica.apply(List.of(new Change.PutHighestId(inheritedId)));
+        }
+        Decision<T> decision = peek(state -> withHighestId(command.apply(state), state));
         if (!decision.changes().isEmpty()) {
             isWriter = false;
             if (!log.append(decision.changes())) {

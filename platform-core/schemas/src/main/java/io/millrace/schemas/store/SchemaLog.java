@@ -25,13 +25,16 @@ public interface SchemaLog extends AutoCloseable {
     /**
      * Creates the log if necessary, and makes this node its only writer. An earlier writer's append is then either
      * readable or will never be.
+     *
+     * @return the highest id that earlier writers assigned, even if the log has lost their records since
      */
-    void fenceOtherWriters();
+    int fenceOtherWriters();
 
     /**
      * Appends all changes or none, durably.
      *
      * @return false if this node is not the writer, or the outcome is unknown; it must then fence and read again
+     * @throws RegistryException if the log has a record that cannot be read, on which the changes might depend
      */
     boolean append(List<Change> changes);
 

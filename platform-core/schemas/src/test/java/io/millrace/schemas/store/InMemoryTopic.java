@@ -6,6 +6,7 @@ import io.millrace.schemas.registry.Change;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -14,6 +15,7 @@ public final class InMemoryTopic {
 
     private final NavigableMap<Integer, RecordCodec.Entry> records = new TreeMap<>();
     private int endOffset;
+    private int highestId;
     private Connection writer;
     private Runnable beforeNextAppend;
     private boolean losesNextAcknowledgment;
@@ -49,6 +51,10 @@ public final class InMemoryTopic {
                 .toList();
     }
 
+    void loseAllRecords() {
+        records.clear();
+    }
+
     /** Keeps the last record of each key, and drops tombstones. */
     void compact() {
         Set<String> seen = new HashSet<>();
@@ -65,18 +71,28 @@ public final class InMemoryTopic {
         @Override
         public void readToEnd(Reader reader) {
             reader.apply(records.tailMap(position).values().stream()
-                    .flatMap(entry -> codec.decode(entry.key(), entry.value()).stream())
+                    .flatMap(entry -> decode(entry).stream())
                     .toList());
             position = endOffset;
         }
 
+        private Optional<Change> decode(RecordCodec.Entry entry) {
+            try {
+                return codec.decode(entry.key(), entry.value());
+            } catch (IllegalArgumentException _) {
+                return Optional.empty();
+            }
+        }
+
         @Override
-        public void fenceOtherWriters() {
+        public int fenceOtherWriters() {
             writer = this;
+            return highestId;
         }
 
         @Override
         public boolean append(List<Change> changes) {
+            codec.requireReadable();
             Runnable action = beforeNextAppend;
             beforeNextAppend = null;
             if (action != null) {
@@ -88,6 +104,7 @@ public final class InMemoryTopic {
             changes.stream()
                     .flatMap(change -> codec.encode(change).stream())
                     .forEach(entry -> records.put(endOffset++, entry));
+            highestId = ((Change.PutHighestId) changes.getFirst()).id();
             boolean isAcknowledged = !losesNextAcknowledgment;
             losesNextAcknowledgment = false;
             return isAcknowledged;

@@ -83,6 +83,27 @@ class RegistryStoreTest {
     }
 
     @Test
+    void anIdIsNotReusedAfterTheLogWasLost() {
+        register(topic.startNode(), "a", 1);
+        topic.loseAllRecords();
+
+        assertThat(register(topic.startNode(), "b", 2)).isEqualTo(2);
+    }
+
+    @Test
+    void anUnreadableRecordStopsWritesUntilItIsReplaced() {
+        RegistryStore node = topic.startNode();
+        register(node, "a", 1);
+        topic.add("not a key of the registry", "x");
+        topic.add(OLD_KARAPACE_KEY, FOREIGN_VALUE.replace("\"deleted\"", "\"schemaType\":\"XSD\",\"deleted\""));
+
+        assertThat(register(node, "a", 1)).isEqualTo(1);
+        assertThatThrownBy(() -> register(node, "b", 2)).hasMessageContainingAll(OLD_KARAPACE_KEY, "XSD");
+        topic.add(OLD_KARAPACE_KEY, FOREIGN_VALUE);
+        assertThat(register(node, "b", 2)).isEqualTo(42);
+    }
+
+    @Test
     void anUnknownIdIsLookedUpInTheLog() {
         RegistryStore reader = topic.startNode();
         reader.read(RegistryState::highestId);
