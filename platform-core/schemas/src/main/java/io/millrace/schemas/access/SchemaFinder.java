@@ -3,6 +3,7 @@ package io.millrace.schemas.access;
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SubjectVersion;
 import io.millrace.schemas.store.RegistryStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -19,7 +20,9 @@ public record SchemaFinder(RegistryStore store, Permissions permissions) {
                 .filter(version -> permissions.mayRead(version.subject()))
                 .findFirst()
                 .map(version -> view.apply(state, version)));
-        if (found.isEmpty() && !store.peek(state -> state.versionsWithId(id)).isEmpty()) {
+        // The schema may have arrived only now, so the permissions decide again.
+        List<SubjectVersion> known = found.isEmpty() ? store.peek(state -> state.versionsWithId(id)) : List.of();
+        if (!known.isEmpty() && known.stream().noneMatch(version -> permissions.mayRead(version.subject()))) {
             throw permissions.forbidden(
                     "read schema " + id + "; it requires the Describe permission on a topic that uses it");
         }

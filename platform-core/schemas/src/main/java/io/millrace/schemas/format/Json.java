@@ -10,24 +10,42 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 
-/** JSON with bounded nesting, whose numbers keep all their digits. */
+/** JSON with bounded nesting and exponents, whose numbers keep all their digits. */
 public final class Json {
 
     /** Keeps the recursive algorithms on schemas and data far from the end of a thread's stack. */
     public static final int MAX_DEPTH = 200;
+
+    /** The validator prints numbers without an exponent, for which 1e999999999 would take gigabytes. */
+    private static final int MAX_EXPONENT = 1000;
 
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(MAX_DEPTH)
                             .build())
                     .build())
+            .setNodeFactory(new BoundedNumbers())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+    private static final class BoundedNumbers extends JsonNodeFactory {
+
+        @Override
+        public ValueNode numberNode(BigDecimal number) {
+            if (number != null && Math.abs((long) number.scale()) > MAX_EXPONENT) {
+                throw new InvalidDataException("the exponent of " + number + " is beyond " + MAX_EXPONENT);
+            }
+            return super.numberNode(number);
+        }
+    }
 
     private Json() {}
 

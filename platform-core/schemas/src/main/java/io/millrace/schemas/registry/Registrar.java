@@ -166,7 +166,7 @@ public final class Registrar {
         }
     }
 
-    private static void checkSubject(String subject) {
+    static void checkSubject(String subject) {
         if (subject.isBlank()
                 || subject.length() > MAX_SUBJECT_LENGTH
                 || subject.chars().anyMatch(Character::isISOControl)) {

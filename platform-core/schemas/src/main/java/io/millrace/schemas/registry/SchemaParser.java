@@ -55,7 +55,13 @@ public final class SchemaParser {
                     "the schema has " + source.text().length() + " characters, and the limit is " + MAX_CHARACTERS
                             + "; split it with references");
         }
-        return parse(new Input(source.type(), source.text(), imports(state, source), strict));
+        Input input = new Input(source.type(), source.text(), imports(state, source), strict);
+        if (input.characters() > MAX_TOTAL_CHARACTERS) {
+            throw new RegistryException(
+                    ErrorCode.SCHEMA_TOO_LARGE,
+                    "the schema and its references have more than " + MAX_TOTAL_CHARACTERS + " characters");
+        }
+        return parse(input);
     }
 
     private ParsedSchema parse(Input input) {
@@ -78,10 +84,6 @@ public final class SchemaParser {
     }
 
     private static ParsedSchema parseUncached(Input input) {
-        if (input.strict() && input.characters() > MAX_TOTAL_CHARACTERS) {
-            throw new InvalidSchemaException(
-                    "with its references it has more than " + MAX_TOTAL_CHARACTERS + " characters");
-        }
         return switch (input.type()) {
             case AVRO -> AvroSchema.parse(input.text(), input.imports(), input.strict());
             case JSON -> JsonSchema.parse(input.text(), input.imports(), input.strict());

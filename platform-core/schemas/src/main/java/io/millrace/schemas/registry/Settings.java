@@ -12,6 +12,7 @@ public final class Settings {
 
     /** @param update its null components keep their values */
     public static Decision<Config> updateConfig(RegistryState state, String scope, Config update) {
+        checkScope(scope);
         state.requireWritable(scope);
         return Decision.of(
                 update,
@@ -29,6 +30,7 @@ public final class Settings {
 
     /** @param force whether to enter {@link Mode#IMPORT} although the scope has schemas, whose ids may collide */
     public static Decision<Mode> setMode(RegistryState state, String scope, Mode mode, boolean force) {
+        checkScope(scope);
         if (mode == Mode.IMPORT && !force && state.effectiveMode(scope) != Mode.IMPORT) {
             Stream<String> subjects = scope.equals(RegistryState.GLOBAL) ? state.subjects("") : Stream.of(scope);
             if (subjects.anyMatch(subject -> !state.versions(subject, false).isEmpty())) {
@@ -38,6 +40,12 @@ public final class Settings {
             }
         }
         return Decision.of(mode, new Change.PutMode(scope, mode));
+    }
+
+    private static void checkScope(String scope) {
+        if (!scope.equals(RegistryState.GLOBAL)) {
+            Registrar.checkSubject(scope);
+        }
     }
 
     /** @return the mode that the subject had */

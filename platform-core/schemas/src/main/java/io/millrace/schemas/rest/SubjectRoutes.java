@@ -79,7 +79,8 @@ final class SubjectRoutes {
         return withVersion(
                 request,
                 (state, version) -> request.page(state.referrers(version.subject(), Set.of(version.version())).stream()
-                        .filter(referrer -> !referrer.deleted())
+                        .filter(referrer ->
+                                !referrer.deleted() && request.permissions().mayRead(referrer.subject()))
                         .map(SubjectVersion::id)
                         .distinct()
                         .sorted()

@@ -12,9 +12,11 @@ import io.millrace.schemas.format.Json;
 import io.millrace.schemas.format.Roles;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +126,7 @@ class AvroSchemaTest {
         {'total':1,'at':0}                                  | field id is required
         {'id':1.5,'total':1,'at':0}                         | field id must be long, not 1.5
         {'id':1,'total':1.234,'at':0}                       | field total must be decimal(6, 2), not 1.234
-        {'id':1,'total':1e999999999,'at':0}                 | field total must be decimal(6, 2)
+        {'id':1,'total':1e999,'at':0}                       | field total must be decimal(6, 2)
         {'id':1,'total':1,'at':'2026-01-01T00:00:00.0001Z'} | field at must be timestamp-millis
         {'id':1,'total':1,'at':0,'note':5}                  | field note must be string, not 5
         {'id':1,'total':1,'at':0,'nose':5}                  | the schema has no field nose
@@ -166,8 +168,13 @@ class AvroSchemaTest {
     }
 
     private static Object read(Schema writer, Schema reader, byte[] bytes) throws IOException {
-        return new GenericDatumReader<>(writer, reader)
-                .read(null, DecoderFactory.get().binaryDecoder(bytes, null));
+        // Avro 1.12.2 rejects an array if the input is shorter than its elements would be in the reader's schema.
+        byte[] padded = Arrays.copyOf(bytes, 100 * bytes.length);
+        ByteArrayInputStream in = new ByteArrayInputStream(padded);
+        Object datum = new GenericDatumReader<>(writer, reader)
+                .read(null, DecoderFactory.get().directBinaryDecoder(in, null));
+        assertThat(padded.length - in.available()).isEqualTo(bytes.length);
+        return datum;
     }
 
     /** Schemas with the same structure seed differ only by a few mutations. */

@@ -183,6 +183,8 @@ class RestApiTest {
         POST /subjects/a/versions         | {'schema':'{}','schemaType':'JSON'}            | 409
         POST /subjects/a/versions         | {'schema':'1','ruleSet':{'domainRules':[1]}}   | 422 the field ruleSet
         POST /subjects/a/versions         | [                                              | 422 the body
+        POST /subjects/b/versions         | {'schema':'{\\'type\\':1e999999999}','schemaType':'JSON'} | 42201
+        PUT /config/:.team:a              | {'compatibility':'FULL'}                       | 42208
         POST /subjects/:.team:a/versions  | {'schema':'\\'int\\''}                         | 42208
         """)
     void errorsHaveConfluentsCodes(String request, String body, String expected) {
