@@ -63,6 +63,8 @@ final class ConnectToProtobuf implements RecordEncoder {
     private final Set<String> usedNames = new HashSet<>();
     private final Map<List<Object>, MessageType> structs = new HashMap<>();
     private final MessageType root;
+    /** Null until a field needs that message. */
+    private String decimalName;
 
     ConnectToProtobuf(Schema schema, ConverterSettings settings) {
         keepsNulls = settings.keepsNulls();
@@ -150,7 +152,7 @@ final class ConnectToProtobuf implements RecordEncoder {
             writers.add(memberWriter(member, type.writer(), number));
         }
         declarations.set(position, text.append("}\n").toString());
-        return new MessageType(packageName.isEmpty() ? name : packageName + "." + name, (value, out) -> {
+        return new MessageType(qualified(name), (value, out) -> {
             for (MessageWriter writer : writers) {
                 writer.write(value, out);
             }
@@ -233,10 +235,9 @@ final class ConnectToProtobuf implements RecordEncoder {
         Map<String, String> parameters = ProtobufParameters.of(schema);
         Optional<ProtobufLogicalType> logical = ProtobufLogicalType.of(schema);
         if (logical.isPresent()) {
-            imports.add(logical.get().file());
             return embedded(
                     new MessageType(
-                            logical.get().message(),
+                            declare(logical.get()),
                             (value, out) -> logical.get().write(schema, value, out)),
                     parameters);
         }
@@ -257,6 +258,28 @@ final class ConnectToProtobuf implements RecordEncoder {
             case STRUCT -> embedded(struct(schema, name, Map.of()), parameters);
             case ARRAY, MAP -> throw new IllegalArgumentException(schema.type() + " needs a repeated field");
         };
+    }
+
+    /**
+     * Returns the name of the type's message. Confluent's clients disagree on the path of their decimal's file, so a
+     * message of the same form is declared here.
+     */
+    private String declare(ProtobufLogicalType type) {
+        if (type != ProtobufLogicalType.DECIMAL) {
+            imports.add(type.file());
+            return type.message();
+        }
+        if (decimalName == null) {
+            decimalName = Identifiers.unique("Decimal", usedNames);
+            declarations.add("message " + decimalName + " {\n  option "
+                    + MetaOptions.forMessage(Map.of(MESSAGE, ProtobufParameters.DECIMAL))
+                    + ";\n  bytes value = 1;\n  uint32 precision = 2;\n  int32 scale = 3;\n}\n");
+        }
+        return qualified(decimalName);
+    }
+
+    private String qualified(String name) {
+        return packageName.isEmpty() ? name : packageName + "." + name;
     }
 
     private static FieldType embedded(MessageType message, Map<String, String> parameters) {

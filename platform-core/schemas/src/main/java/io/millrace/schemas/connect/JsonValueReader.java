@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.schemas.format.InvalidDataException;
 import io.millrace.schemas.format.Json;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,13 +29,13 @@ enum JsonValueReader {
     /** The parameter with the JSON array of a schema's {@code enum} or {@code const}. */
     static final String LITERALS = "json.enum";
 
-    /** Rescaling 1e999999999 would take minutes. */
-    private static final int MAX_RESCALING = 20_000;
-
-    /** Sets the default unless it violates the schema, which JSON Schema allows. */
+    /** Skips a default that violates the schema, which JSON Schema allows, and that of a struct (KAFKA-12694). */
     static void setDefault(SchemaBuilder schema, JsonNode value) {
         try {
-            if (!value.isNull() && !value.isMissingNode() && schema.defaultValue() == null) {
+            if (!value.isNull()
+                    && !value.isMissingNode()
+                    && schema.defaultValue() == null
+                    && schema.type() != Schema.Type.STRUCT) {
                 schema.defaultValue(LENIENT.read(schema, value, "the default"));
             }
         } catch (InvalidDataException | DataException _) {
@@ -104,7 +103,7 @@ enum JsonValueReader {
 
     private static Object bytes(Schema schema, JsonNode json, String name) {
         if (json.isNumber() && Decimal.LOGICAL_NAME.equals(schema.name())) {
-            return rescale(json.decimalValue(), schema);
+            return LogicalValues.rescale(json.decimalValue(), schema);
         }
         String base64 = text(json, name);
         try {
@@ -112,15 +111,6 @@ enum JsonValueReader {
         } catch (IllegalArgumentException e) {
             throw new InvalidDataException(name + " is not valid Base64 of its type: " + e.getMessage(), e);
         }
-    }
-
-    /** @throws ArithmeticException if the value would change */
-    static BigDecimal rescale(BigDecimal value, Schema decimal) {
-        int scale = Integer.parseInt(decimal.parameters().get(Decimal.SCALE_FIELD));
-        if (Math.abs((long) value.scale() - scale) > MAX_RESCALING) {
-            throw new ArithmeticException("its scale is " + value.scale() + ", not " + scale);
-        }
-        return value.setScale(scale, RoundingMode.UNNECESSARY);
     }
 
     private Map<Object, Object> map(Schema schema, JsonNode json, String name) {

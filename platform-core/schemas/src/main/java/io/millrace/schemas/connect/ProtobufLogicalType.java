@@ -102,7 +102,7 @@ enum ProtobufLogicalType {
             return switch (this) {
                 case DECIMAL -> {
                     ByteString unscaled = (ByteString) field(value, 1);
-                    yield JsonValueReader.rescale(
+                    yield LogicalValues.rescale(
                             new BigDecimal(
                                     unscaled.isEmpty() ? BigInteger.ZERO : new BigInteger(unscaled.toByteArray()),
                                     (Integer) field(value, 3)),

@@ -19,10 +19,11 @@ final class ProtobufParameters {
 
     /** A field's name, if it is no valid identifier. */
     static final String FIELD = "connect.field";
-    /** The role of a generated message, which is one of the next three. */
+    /** The role of a generated message, which is one of the next four. */
     static final String MESSAGE = "connect.message";
 
     static final String STRUCT = "struct";
+    static final String DECIMAL = "decimal";
     static final String MAP_ENTRY = "entry";
     /** Its only field holds a value that cannot stand where the message does, such as null in an array. */
     static final String WRAPPER = "wrapper";

@@ -76,7 +76,10 @@ final class ProtobufToConnect implements RecordDecoder {
         if (role(type).equals(WRAPPER) && type.getFields().size() == 1) {
             return field(type.getFields().getFirst());
         }
-        Optional<ProtobufLogicalType> logical = ProtobufLogicalType.ofMessage(type.getFullName())
+        String standardName = role(type).equals(ProtobufParameters.DECIMAL)
+                ? ProtobufLogicalType.DECIMAL.message()
+                : type.getFullName();
+        Optional<ProtobufLogicalType> logical = ProtobufLogicalType.ofMessage(standardName)
                 // Connect's decimals have a fixed scale.
                 .filter(found -> found != ProtobufLogicalType.DECIMAL || parameters.containsKey(Decimal.SCALE_FIELD));
         if (logical.isPresent()) {

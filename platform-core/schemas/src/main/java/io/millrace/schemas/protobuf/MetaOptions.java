@@ -1,6 +1,7 @@
 package io.millrace.schemas.protobuf;
 
 import com.squareup.wire.schema.internal.parser.OptionElement;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,10 +38,9 @@ public final class MetaOptions {
     /** Returns the parameters; empty for any other option. */
     static Map<String, String> read(OptionElement option) {
         Map<String, String> parameters = new TreeMap<>();
-        if (List.of(MESSAGE, FIELD).contains(option.getName())
-                && option.getValue() instanceof Map<?, ?> meta
-                && meta.get("params") instanceof Object params) {
-            for (Object item : params instanceof List<?> list ? list : List.of(params)) {
+        if (List.of(MESSAGE, FIELD).contains(option.getName()) && option.getValue() instanceof Map<?, ?> meta) {
+            Object params = meta.get("params");
+            for (Object item : params instanceof List<?> list ? list : Collections.singletonList(params)) {
                 if (item instanceof Map<?, ?> entry
                         && entry.get("key") instanceof String key
                         && entry.get("value") instanceof String value) {

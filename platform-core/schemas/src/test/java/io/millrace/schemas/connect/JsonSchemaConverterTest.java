@@ -38,6 +38,7 @@ class JsonSchemaConverterTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {'properties':{'a':{'type':'integer'},'b':{'type':'number','default':2}}} | {'c':1} | Struct{b=2.0}
+        {'properties':{'a':{'properties':{},'default':{}}}} | {} | Struct{}
         {'type':['string','null']} | null | null
         {'properties':{'any':{},'list':{'type':'array'}}} | {'any':{'a':1},'list':['b']} | Struct{any={"a":1},list=["b"]}
         {'type':'object','additionalProperties':{'type':'integer'}} | {'a':1.0} | {a=1}
@@ -52,7 +53,7 @@ class JsonSchemaConverterTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {'properties':{'a':{'type':'integer'}}} | {'a':1.5} | property a does not fit its type
-        {'properties':{'a':{'type':'integer'}}} | {'a':1e999999999} | property a does not fit its type
+        {'properties':{'a':{'type':'integer'}}} | {'a':1e999999999} | the exponent of 1E+999999999 is beyond 1000
         {'properties':{'a':{'type':'string'}},'required':['a']} | {} | property a must be present
         {'properties':{'next':{'$ref':'#'}}} | {} | property next is recursive
         {'$ref':'#'} | {} | is recursive

@@ -71,6 +71,24 @@ class ProtobufConverterTest {
     }
 
     @Test
+    void confluentsDecimalIsADecimalIfItsFieldHasAScale() {
+        int id = fixture.register("""
+            syntax = 'proto3'; import 'confluent/meta.proto'; import 'confluent/type/decimal.proto';
+            message Price {
+              confluent.type.Decimal net = 1 [(confluent.field_meta) = {params: {key: 'scale', value: '2'}}];
+              confluent.type.Decimal rate = 2;
+            }\
+            """);
+        String json = "{\"net\": {\"value\": \"Dw==\", \"scale\": 1}, \"rate\": {\"scale\": 4}}";
+
+        Struct price = (Struct) fixture.read(id, fixture.schema(id).encode(Json.parse(json), JsonStyle.STANDARD))
+                .value();
+
+        assertThat(price.get("net")).hasToString("1.50");
+        assertThat(price.getStruct("rate").get("scale")).isEqualTo(4);
+    }
+
+    @Test
     void aRecursiveOrExponentialMessageIsRejected() {
         StringBuilder doubling = new StringBuilder("syntax = 'proto3';");
         for (int i = 0; i < 40; i++) {
