@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Captured PostgreSQL rows of many types reach the JDBC sink through Avro as they do through JSON. */
+/** Captured PostgreSQL rows of many types reach the JDBC sink through Avro and Protobuf as they do through JSON. */
 @Tag(Suite.COMPAT)
 class AvroCaptureIT {
 
@@ -22,7 +22,7 @@ class AvroCaptureIT {
     private static final int ROWS = 4;
 
     @Test
-    void avroChangesNoValue(@TempDir Path directory) throws Exception {
+    void avroAndProtobufChangeNoValue(@TempDir Path directory) throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 Millrace node = Millrace.start(directory.resolve("data"))) {
             String address = "127.0.0.1:" + postgres.port();
@@ -33,16 +33,19 @@ class AvroCaptureIT {
 
             copy(node, shop, "json", "org.apache.kafka.connect.json.JsonConverter");
             copy(node, shop, "avro", "io.confluent.connect.avro.AvroConverter");
+            copy(node, shop, "protobuf", "io.confluent.connect.protobuf.ProtobufConverter");
             node.await(
-                    "both copies",
+                    "all copies",
                     TIMEOUT,
                     () -> rows(shop, "json").size() == ROWS
                                     && rows(shop, "avro").size() == ROWS
+                                    && rows(shop, "protobuf").size() == ROWS
                             || node.output().contains("-0 failed"));
 
             List<String> avro = rows(shop, "avro");
             assertThat(avro).as(node.output()).hasSize(ROWS).first().asString().contains(",NaN,-0,", "(NaN,-0)");
             assertThat(avro).isEqualTo(rows(shop, "json"));
+            assertThat(rows(shop, "protobuf")).as(node.output()).isEqualTo(avro);
             assertThat(node.get("/subjects").toString()).contains("avro.public.every-key", "avro.public.every-value");
         }
     }

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests every type that a real server lists, with extreme values. The records from the initial snapshot, the binlog
- * and a later snapshot must be equal. The server itself compares the table with the copy that the sink writes.
+ * and a later snapshot must be equal. The server itself compares the table with the copies that the sink writes
+ * from JSON and from Avro.
  */
 @Tag(Suite.COMPAT)
 class MySqlTypesIT {
@@ -36,6 +37,7 @@ class MySqlTypesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int ROWS = 8;
     private static final int FIRST_BINLOG_ID = 100;
+    private static final String AVRO = ", \"key.converter\": \"AvroConverter\", \"value.converter\": \"AvroConverter\"";
     private static final String LISTED =
             "SELECT upper(t.name) FROM mysql.help_topic t JOIN mysql.help_category c USING (help_category_id) WHERE"
                     + " c.name = 'Data Types' UNION SELECT upper(plugin_name) FROM information_schema.plugins WHERE"
@@ -60,7 +62,8 @@ class MySqlTypesIT {
                     IntStream.range(0, samples.size())
                             .mapToObj(i -> "c" + i + " " + samples.get(i).type() + " NULL")
                             .collect(Collectors.joining(", ", "CREATE TABLE shop.types (id int PRIMARY KEY, ", ")")),
-                    "CREATE TABLE copy.types LIKE shop.types");
+                    "CREATE TABLE copy.my LIKE shop.types",
+                    "CREATE TABLE copy.avro LIKE shop.types");
             softly.assertThat(typesOf(server, "shop"))
                     .as("the types with samples")
                     .containsAll(listedTypes(server));
@@ -69,6 +72,13 @@ class MySqlTypesIT {
             millrace.send("PUT", "/connectors/capture/config", """
                 {"connector.class": "io.millrace.cdc.binlog.BinlogSourceConnector", "topic.prefix": "my", "database.url": "%s://app:pw@%s/shop"}\
                 """.formatted(kind, server.address()));
+            millrace.send("PUT", "/connectors/capture-avro/config", """
+                {"connector.class": "io.millrace.cdc.binlog.BinlogSourceConnector", "topic.prefix": "avro", "database.url": "%s://app:pw@%s/shop"%s}\
+                """.formatted(kind, server.address(), AVRO));
+            millrace.await(
+                    "the snapshot in Avro",
+                    TIMEOUT,
+                    () -> millrace.answers("/subjects/avro.shop.types-value/versions"));
             try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                     Map.of(
                             "bootstrap.servers",
@@ -83,7 +93,10 @@ class MySqlTypesIT {
                 List<JsonNode> snapshot = rows(millrace, consumer, ROWS);
                 insert(server, samples, FIRST_BINLOG_ID);
                 List<JsonNode> binlog = rows(millrace, consumer, ROWS);
-                copy(softly, millrace, server, kind, samples);
+                copy(millrace, server, kind, "my", "");
+                copy(millrace, server, kind, "avro", AVRO);
+                compare(softly, millrace, server, samples, "my");
+                compare(softly, millrace, server, samples, "avro");
                 millrace.send("POST", "/connectors/capture/signals?type=execute-snapshot", null);
                 List<JsonNode> laterSnapshot = rows(millrace, consumer, 2 * ROWS);
                 for (int row = 0; row < ROWS; row++) {
@@ -161,27 +174,33 @@ class MySqlTypesIT {
         }
     }
 
-    private static void copy(
-            SoftAssertions softly, Millrace millrace, MySqlServer server, String kind, List<Sample> samples)
+    private static void copy(Millrace millrace, MySqlServer server, String kind, String prefix, String converters)
             throws Exception {
-        millrace.send("PUT", "/connectors/sink/config", """
+        millrace.send("PUT", "/connectors/sink-" + prefix + "/config", """
             {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "connection.url": "jdbc:%s://%s/copy", "connection.user": "app", "connection.password": "pw",
-             "topics": "my.shop.types", "table.name.format": "copy.types", "insert.mode": "upsert", "pk.mode": "record_key"}\
-            """.formatted(kind, server.address()));
+             "topics": "%3$s.shop.types", "table.name.format": "copy.%3$s", "insert.mode": "upsert", "pk.mode": "record_key"%4$s}\
+            """.formatted(
+                        kind, server.address(), prefix, converters));
+    }
+
+    private static void compare(
+            SoftAssertions softly, Millrace millrace, MySqlServer server, List<Sample> samples, String prefix)
+            throws Exception {
         millrace.await(
                 "the copy",
                 TIMEOUT,
-                () -> server.column("SELECT id FROM copy.types").size() == 2 * ROWS
-                        || millrace.output().contains("sink-0 failed"));
-        softly.assertThat(millrace.send("GET", "/connectors/sink/errors", null).findValuesAsText("message"))
+                () -> server.column("SELECT id FROM copy." + prefix).size() == 2 * ROWS
+                        || millrace.output().contains("sink-" + prefix + "-0 failed"));
+        softly.assertThat(millrace.send("GET", "/connectors/sink-" + prefix + "/errors", null)
+                        .findValuesAsText("message"))
                 .isEmpty();
         for (int i = 0; i < samples.size(); i++) {
             String same = samples.get(i).type().equals("JSON")
                     ? "a.c%1$d <=> b.c%1$d"
                     : "a.c%1$d <=> b.c%1$d AND CAST(a.c%1$d AS BINARY) <=> CAST(b.c%1$d AS BINARY)";
-            softly.assertThat(server.column("SELECT id FROM shop.types a JOIN copy.types b USING (id) WHERE NOT ("
-                            + same.formatted(i) + ")"))
-                    .as("rows whose %s differs in the copy", samples.get(i).type())
+            softly.assertThat(server.column("SELECT id FROM shop.types a JOIN copy." + prefix
+                            + " b USING (id) WHERE NOT (" + same.formatted(i) + ")"))
+                    .as("rows whose %s differs in copy.%s", samples.get(i).type(), prefix)
                     .isEmpty();
         }
     }

@@ -4,6 +4,7 @@ import static io.millrace.itest.RegistryClient.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Suite;
 import java.io.File;
 import java.io.IOException;
@@ -42,6 +43,42 @@ class SchemaRegistryCompatIT {
                             node.bootstrap(),
                             node.url()))
                     .contains("python-avro ok", "python-json ok", "python-protobuf ok");
+        }
+    }
+
+    @Test
+    void confluentsPythonDeserializersReadWhatTheConvertersWrite() throws Exception {
+        assumeTrue(
+                isOnPath("python-confluent-kafka"),
+                "python-confluent-kafka is not on PATH; .ci/install compat provides it");
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
+                Millrace node = Millrace.start(directory.resolve("data"))) {
+            CopiedDatabase shop =
+                    CopiedDatabase.create(CopiedDatabase.POSTGRESQL, "127.0.0.1:" + postgres.port(), "shop");
+            shop.run(
+                    "CREATE TABLE orders (id int PRIMARY KEY, name text, total numeric(9,2), note text, tags text[])",
+                    "INSERT INTO orders VALUES (7, 'größe', -12.5, NULL, '{a,NULL}')");
+            node.awaitPlugin("cdc");
+            for (String converter :
+                    List.of("avro.AvroConverter", "json.JsonSchemaConverter", "protobuf.ProtobufConverter")) {
+                String format = converter.substring(0, converter.indexOf('.'));
+                node.send("PUT", "/connectors/" + format + "/config", """
+                    {"connector.class": "io.millrace.cdc.CdcSourceConnector", "database.url": "%s", "tables": "public.orders",
+                     "topic.prefix": "%s", "value.converter": "io.confluent.connect.%s"}\
+                    """.formatted(shop.url(), format, converter));
+                node.await(
+                        "the schema of " + format,
+                        TIMEOUT,
+                        () -> node.answers("/subjects/" + format + ".public.orders-value/versions")
+                                && node.answers("/topics/" + format + ".public.orders"));
+            }
+            assertThat(run(
+                            "python-confluent-kafka",
+                            "-B",
+                            CLIENTS.resolve("converters.py").toString(),
+                            node.bootstrap(),
+                            node.url()))
+                    .contains("avro ok", "json ok", "protobuf ok");
         }
     }
 
