@@ -154,8 +154,7 @@ final class ClientLifecycle {
     private Recovery handle(StreamsException failure) {
         StreamThreadExceptionResponse response = callHandler(failure);
         if (response == StreamThreadExceptionResponse.REPLACE_THREAD) {
-            // A program must not fill the node's heap once a second for ever.
-            return failure.getCause() instanceof OutOfMemoryError ? Recovery.BACK_OFF : Recovery.RETRY;
+            return Recovery.RETRY;
         }
         boolean isForAll = response == StreamThreadExceptionResponse.SHUTDOWN_APPLICATION;
         if (isForAll) {
