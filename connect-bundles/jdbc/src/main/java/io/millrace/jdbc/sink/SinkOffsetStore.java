@@ -57,7 +57,7 @@ final class SinkOffsetStore {
         ClaimedPartition(String topicId, long next, OptionalLong latest) {
             this.topicId = topicId;
             this.next = next;
-            this.knowsLatest = latest.isPresent();
+            this.knowsLatest = latest.isPresent() || next == 0;
             this.latest = latest.orElse(Long.MIN_VALUE);
         }
     }
@@ -131,9 +131,7 @@ final class SinkOffsetStore {
                 }
                 partition = new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
                 Long reached = nextOffsets.get(partition);
-                state = reached == null
-                        ? state(session, partition, record.originalKafkaOffset())
-                        : claimed.get(partition);
+                state = state(session, partition, record.originalKafkaOffset());
                 next = reached == null ? state.next : reached;
             }
             long offset = record.originalKafkaOffset();
