@@ -124,6 +124,19 @@ class CopyHazardsIT extends CopyFixture {
         awaitEqual();
     }
 
+    @Test
+    void aTableWhoseFirstSnapshotFailedIsDroppedWithTheSources() throws Exception {
+        databases("postgresql", "mariadb");
+        source.run(
+                "CREATE TABLE t (id int PRIMARY KEY, v real)",
+                "INSERT INTO t SELECT g, 'NaN' FROM generate_series(1, 1100) g");
+        create();
+        await(() -> status().at("/tables/0/state").asText(), "failed");
+        assertThat(target.rows("SELECT count(*) FROM t")).containsExactly("0");
+        source.run("DROP TABLE t");
+        awaitEqual();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"mariadb", "mysql"})
     void bytesWithoutAUnicodeCharacterAreRejected(String from) throws Exception {

@@ -202,7 +202,11 @@ final class Scheduler implements AutoCloseable {
                 });
     }
 
-    private static void fail(TableCopy table, Throwable cause, int groupLimit) {
+    private void fail(TableCopy table, Throwable cause, int groupLimit) {
+        if (table.emptiedFor != null) {
+            // Otherwise the empty table would stay when the source drops or renames its own.
+            table.adopt(table.emptiedFor, TableProgress.NONE, settings.rules());
+        }
         table.groupLimit = Math.max(1, groupLimit);
         table.fail(Sql.reason(cause));
     }
@@ -244,6 +248,7 @@ final class Scheduler implements AutoCloseable {
             table.activity = null;
             attachNeeded = true;
             outcome.run();
+            table.emptiedFor = null;
         });
     }
 

@@ -32,6 +32,9 @@ final class TableCopy {
     /** The activity of the table's running job; null if there is none. Changes are skipped while a job runs. */
     volatile TableStatus.State activity;
 
+    /** The plan for which the running job has committed an empty table; null if it has not. */
+    volatile TablePlan emptiedFor;
+
     /** The plan that the target's table follows; null if the target does not have the table. */
     TablePlan plan;
     /** The table's current state in the source; null if it was dropped or is no longer selected. */

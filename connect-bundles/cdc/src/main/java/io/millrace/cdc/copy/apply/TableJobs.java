@@ -134,7 +134,7 @@ final class TableJobs {
         Optional<StoredTable> stored = store.table(table.id);
         table.resets.incrementAndGet();
         List<String> warnings = new ArrayList<>(plan.target().warnings());
-        warnings.addAll(empty(target, store, stored.orElse(null), plan));
+        warnings.addAll(empty(table, target, store, stored.orElse(null), plan));
         Rejections rejections = new Rejections(0, null);
         if (plan.source().hasRows()) {
             copyRows(snapshot, target, plan, rejections, table);
@@ -171,7 +171,7 @@ final class TableJobs {
         target.commit();
     }
 
-    private List<String> empty(Target target, StateStore store, StoredTable stored, TablePlan plan)
+    private List<String> empty(TableCopy table, Target target, StateStore store, StoredTable stored, TablePlan plan)
             throws SQLException, UnsupportedTableException {
         TablePlan previous = stored == null ? null : stored.plan();
         TableName name = plan.target().name();
@@ -203,6 +203,7 @@ final class TableJobs {
         }
         if (target.engine() != Engine.POSTGRESQL) {
             // DDL commits implicitly on MariaDB and MySQL.
+            table.emptiedFor = plan;
             commit(target, store, plan, TableProgress.NONE);
         }
         return target.reset(exists && previous != null ? previous.target() : null, plan.target());

@@ -16,7 +16,7 @@ public interface Snapshot {
     /**
      * Locks a table against schema changes.
      *
-     * @return empty if it was dropped or rewritten after the snapshot began
+     * @return empty if it was dropped, rewritten or got other columns after the snapshot began
      */
     Optional<SourceTable> lock(SourceTable table) throws SQLException;
 

@@ -373,11 +373,29 @@ final class PostgresSource implements Source {
                             Long.parseLong(table.id()),
                             quoted)
                     != null;
-            return unchanged
-                    ? PostgresCatalog.read(sql, name, table.id(), database.setsReplicaIdentity).stream()
-                            .filter(found -> found.name().equals(table.name()))
-                            .findFirst()
-                    : Optional.empty();
+            if (!unchanged) {
+                return Optional.empty();
+            }
+            // COPY finds columns by their current names.
+            List<String> current = currentColumns(quoted);
+            return PostgresCatalog.read(sql, name, table.id(), database.setsReplicaIdentity).stream()
+                    .filter(found -> found.name().equals(table.name())
+                            && found.columns().stream()
+                                    .map(SourceTable.Column::name)
+                                    .toList()
+                                    .equals(current))
+                    .findFirst();
+        }
+
+        private List<String> currentColumns(String table) throws SQLException {
+            try (Statement statement = sql.connection().createStatement();
+                    ResultSet none = statement.executeQuery("SELECT * FROM ONLY " + table + " LIMIT 0")) {
+                List<String> names = new ArrayList<>();
+                for (int i = 1; i <= none.getMetaData().getColumnCount(); i++) {
+                    names.add(none.getMetaData().getColumnLabel(i));
+                }
+                return names;
+            }
         }
 
         @Override
