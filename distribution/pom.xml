@@ -17,6 +17,7 @@
     <module>assembly</module>
     <module>tests/kafka-peer</module>
     <module>tests/structure</module>
+    <module>tests/streams-compat</module>
     <module>tests/itest</module>
   </modules>
 </project>
