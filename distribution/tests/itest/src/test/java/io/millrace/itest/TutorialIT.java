@@ -114,7 +114,7 @@ class TutorialIT {
                     Map.of());
             reader.assertAllExamplesPassed();
             String original = "SELECT id, flag, small, whole, single, wide, price, exact, body, mood::text, token,"
-                + " data, seen_at, local_at AT TIME ZONE 'UTC', day, clock, array_to_string(tags, '+') FROM samples";
+                    + " data, seen_at, local_at AT TIME ZONE 'UTC', day, clock, array_to_string(tags, '+') FROM samples";
             awaitEqual(postgres, "TABLE copies", original);
             assertThat(columnTypes(postgres, "copies"))
                     .containsExactlyInAnyOrder(

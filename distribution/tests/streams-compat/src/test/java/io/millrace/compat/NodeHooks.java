@@ -37,8 +37,8 @@ public final class NodeHooks {
      * Kafka Streams, although no test that is run depends on them.
      */
     private static final Pattern TUNING = Pattern.compile("(\\w+\\.)?(acks|session.timeout.ms|heartbeat.interval.ms"
-        + "|max.poll.records|max.poll.interval.ms|transaction.timeout.ms|num.standby.replicas|replication.factor|poll.ms"
-        + "|metrics.recording.level)");
+            + "|max.poll.records|max.poll.interval.ms|transaction.timeout.ms|num.standby.replicas|replication.factor|poll.ms"
+            + "|metrics.recording.level)");
 
     private static final Pattern UNSUPPORTED = Pattern.compile("cannot run it because (.*); remove the setting");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
