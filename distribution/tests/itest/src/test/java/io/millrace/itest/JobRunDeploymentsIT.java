@@ -84,7 +84,7 @@ class JobRunDeploymentsIT {
                     .all()
                     .get();
             node.succeed("POST", "/topics/secure", "{\"records\": [{\"key\": 2, \"value\": 2}]}");
-            await(() -> node.succeed("GET", "/jobs/secure", ""), status -> status.matches("(?is).*authoriz.*"));
+            await(() -> node.succeed("GET", "/jobs/secure", ""), status -> status.contains("Job:secure may not write"));
         }
     }
 

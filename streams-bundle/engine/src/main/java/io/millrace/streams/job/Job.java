@@ -15,7 +15,7 @@ final class Job {
     private final Function<Throwable, Recovery> recovery;
     private volatile Run run;
     private volatile Plugin plugin;
-    private volatile Run.Status idle = new Run.Status(JobState.WAITING, "");
+    private volatile Run.Status idle = new Run.Status(JobState.STARTING, "");
 
     Job(JobSpec spec, boolean fromFile) {
         this(spec, fromFile, new JobCounters(), spec.name(), _ -> Recovery.BACK_OFF);

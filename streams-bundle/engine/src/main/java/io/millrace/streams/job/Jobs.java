@@ -152,6 +152,7 @@ final class Jobs implements PluginHost, HealthCheck {
             job.idle(JobState.WAITING, named.map(name -> "waits for the plugin " + name).orElseGet(() -> MissingJobClass.describe(job.spec().job(), installed)));
             return;
         }
+        job.idle(JobState.STARTING, "");
         try {
             Run run = maker.create(job, plugin, plugins.get(plugin), part);
             run.start();
