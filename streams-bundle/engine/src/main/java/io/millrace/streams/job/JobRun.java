@@ -36,6 +36,8 @@ final class JobRun extends Run {
     private final Shard share;
     private final boolean hasRivals;
     private final int threads;
+    /** Whether an attempt found a damaged checkpoint, and then had to restart, as when its state moved to disk. */
+    private boolean restartedAfterDamage;
     private final long commitMillis;
     private volatile Workers workers = Workers.NONE;
     private volatile int tasks;
@@ -134,7 +136,9 @@ final class JobRun extends Run {
             try (var _ = broker.join(spec.name(), spec.name(), topics.read(made.ready().seen()))) {
                 failure = run(admin, made, topics);
             }
-            if (failure.isPresent() && failure.get() instanceof AnotherLifeException) {
+            boolean restarts = failure.isPresent() && failure.get() instanceof AnotherLifeException;
+            restartedAfterDamage = restarts && (restartedAfterDamage || made.foundDamagedCheckpoint());
+            if (restarts) {
                 LOG.info("job {} restarts from its last commit: {}", spec.name(), failure.get().getMessage());
                 return Optional.empty();
             }
@@ -184,7 +188,7 @@ final class JobRun extends Run {
             if (!notes.isEmpty()) {
                 LOG.warn("job {}: {}", spec.name(), notes);
             }
-            if (made.foundDamagedCheckpoint()) {
+            if (restartedAfterDamage || made.foundDamagedCheckpoint()) {
                 notes += (notes.isEmpty() ? "" : "; ") + "a local checkpoint was damaged, so its state was restored from the changelog; see the log";
             }
             runningSince = System.nanoTime();
