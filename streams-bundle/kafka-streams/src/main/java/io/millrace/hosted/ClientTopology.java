@@ -114,7 +114,7 @@ final class ClientTopology implements ProgramCode {
     public List<Feature> features() {
         List<Feature> features = new ArrayList<>();
         if (!builder.allSourcePatternStrings().isEmpty()) {
-            // Millrace's engine builds the topology anew for each set of matching topics.
+            // Millrace's engine rebuilds the topology for each set of matching topics.
             features.add(new Feature("pattern in a main method", "its main() subscribes to a pattern"));
         }
         if (clientSupplier.isPresent()) {

@@ -115,7 +115,7 @@ public final class ProgramProcess {
             Class<?> type = loadMainClass(className);
             Method method = mainMethod(type);
             method.setAccessible(true);
-            // DriverManager looks for drivers only once, on the class path of whoever calls it first.
+            // DriverManager looks for drivers only once, on the class path of its first caller.
             ServiceLoader.load(Driver.class, loader).stream().forEach(ServiceLoader.Provider::get);
             Object receiver = null;
             if (!Modifier.isStatic(method.getModifiers())) {
@@ -197,7 +197,7 @@ public final class ProgramProcess {
         return Optional.ofNullable(rejection);
     }
 
-    /** Records the first exit status and ends the calling thread. Whoever supervises the process calls {@link #stop}. */
+    /** Records the first exit status and ends the calling thread. The supervisor calls {@link #stop}. */
     public synchronized void exit(int status, boolean runsHooks) {
         if (!exiting) {
             exiting = true;

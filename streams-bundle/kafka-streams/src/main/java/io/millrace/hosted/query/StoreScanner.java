@@ -34,7 +34,7 @@ import org.apache.kafka.streams.state.internals.WrappedStateStore;
 /** Runs a range query on the serialized entries of a store, and decodes the page with the store's serdes. */
 public final class StoreScanner {
 
-    /** A task goes on processing after this many entries of a count. */
+    /** A task resumes processing after this many entries of a count. */
     private static final int COUNT_BATCH = 20_000;
 
     private final StoreScan scan;
@@ -132,7 +132,7 @@ public final class StoreScanner {
         }
     }
 
-    /** @param next the key at which the count goes on, or null */
+    /** @param next the key at which the count resumes, or null */
     private record Batch(int count, Bytes next) {}
 
     private Batch readBatch(StorePartition partition, KeyValueIterator<Bytes, byte[]> iterator) {

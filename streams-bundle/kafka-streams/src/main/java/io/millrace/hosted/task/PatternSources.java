@@ -43,7 +43,7 @@ public final class PatternSources {
         return topology;
     }
 
-    /** Undoes {@link #match}, for a topology that cannot be built anew. */
+    /** Undoes {@link #match}, for a topology that cannot be rebuilt. */
     public static void unmatch(InternalTopologyBuilder topology) {
         if (!patterns(topology).isEmpty()) {
             Nodes.subscribe(topology, Set.of());
