@@ -24,7 +24,10 @@ public final class MetadataVersion {
     /** Topics may have the {@link SchemaValidationKeys}, on which earlier releases fail. */
     public static final short SCHEMA_VALIDATION = 2;
 
-    public static final short LATEST = SCHEMA_VALIDATION;
+    /** The controller balances replicas, connector tasks run on all nodes, and groups may use the newer protocols. */
+    public static final short BALANCING_AND_GROUPS = 3;
+
+    public static final short LATEST = BALANCING_AND_GROUPS;
 
     private MetadataVersion() {}
 

@@ -49,7 +49,7 @@ class OperationsPagesIT {
                     directory.resolve("cluster"),
                     Map.of(
                             "kafka-features ",
-                            "bash $BLOCK | grep 'millrace.metadata.version.*FinalizedVersionLevel: 2'"));
+                            "bash $BLOCK | grep 'millrace.metadata.version.*FinalizedVersionLevel: 3'"));
             reader.assertAllExamplesPassed();
         }
     }
