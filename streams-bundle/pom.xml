@@ -9,5 +9,7 @@
   <modules>
     <module>engine</module>
     <module>kafka-streams</module>
+    <module>sql-grammar</module>
+    <module>sql-core</module>
   </modules>
 </project>
