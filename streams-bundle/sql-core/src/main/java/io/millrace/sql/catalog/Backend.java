@@ -1,0 +1,39 @@
+package io.millrace.sql.catalog;
+
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The relations that one caller sees, and the execution of the statements that change them. It enforces the caller's
+ * ACLs. One thread uses it at a time. Its methods may block, and report errors as {@link SqlException}.
+ */
+public interface Backend extends AutoCloseable {
+
+    /** Opens a backend for each session. Thread-safe. */
+    interface Factory {
+        Backend open(Caller caller);
+    }
+
+    Optional<Relation> find(RelationName name);
+
+    /** Returns the relations that the caller may describe. */
+    List<Relation> relations();
+
+    /**
+     * Reads the current rows of a relation that is not a plain view.
+     *
+     * @param columns the columns to return, in this order
+     * @param bounds  conditions that all wanted rows meet; the cursor may return other rows, too
+     */
+    Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation);
+
+    /** Returns the columns of the command's result without executing it; none if it returns no rows. */
+    List<Column> describe(Command command);
+
+    Result execute(Command command, Execution execution);
+
+    @Override
+    default void close() {}
+}
