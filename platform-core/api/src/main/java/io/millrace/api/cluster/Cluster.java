@@ -48,6 +48,11 @@ public interface Cluster {
     /** Returns the leader for the role; null while there is none. */
     ClusterNode holder(String duty);
 
+    /** Returns the ids of the nodes that are in maintenance or being decommissioned. Work should move off them. */
+    default Set<Integer> drainingNodes() {
+        return Set.of();
+    }
+
     /** Returns the roles that have been requested. */
     default Set<String> duties() {
         return Set.of();

@@ -179,7 +179,7 @@ final class ShardPlacement {
         }
         Map<String, List<Integer>> previousTargets = new TreeMap<>(owners);
         previousTargets.putAll(nodeIds(TARGETS));
-        Map<String, List<Integer>> targets = ShardAssignor.assign(previousTargets, demands);
+        Map<String, List<Integer>> targets = ShardAssignor.assign(previousTargets, withoutDraining(demands));
         targets.forEach((job, target) -> {
             List<Integer> next = ShardAssignor.move(
                     owners.getOrDefault(job, List.of()),
@@ -196,6 +196,21 @@ final class ShardPlacement {
                     put(TARGETS, job, "");
                 });
         ranAlone = false;
+    }
+
+    /**
+     * A draining node is the target only of shards that no other node can run. It remains an eligible owner, so its
+     * shards keep running there until their targets have warmed up.
+     */
+    private Map<String, Demand> withoutDraining(Map<String, Demand> demands) {
+        Set<Integer> draining = cluster.drainingNodes();
+        Map<String, Demand> remaining = new HashMap<>(demands);
+        remaining.replaceAll((_, demand) -> {
+            Set<Integer> nodes = new TreeSet<>(demand.nodes());
+            nodes.removeAll(draining);
+            return nodes.isEmpty() ? demand : new Demand(demand.shards(), nodes);
+        });
+        return remaining;
     }
 
     private Map<String, List<Integer>> nodeIds(String kind) {

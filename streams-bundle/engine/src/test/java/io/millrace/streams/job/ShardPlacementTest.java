@@ -29,6 +29,7 @@ class ShardPlacementTest {
     private final Map<String, Map<String, byte[]>> values = new HashMap<>();
 
     private final Set<Integer> live = new TreeSet<>();
+    private final Set<Integer> draining = new TreeSet<>();
     private boolean shared = true;
 
     /** One node's view of the cluster. The live node with the lowest id has all leader roles. */
@@ -65,6 +66,11 @@ class ShardPlacementTest {
         @Override
         public boolean has(String duty) {
             return all.live.stream().findFirst().filter(node -> node == id).isPresent();
+        }
+
+        @Override
+        public Set<Integer> drainingNodes() {
+            return all.draining;
         }
 
         @Override
@@ -123,6 +129,35 @@ class ShardPlacementTest {
         second.registerAndAssign(List.of(REST_JOB), List.of());
         assertThat(shardsOf(2, "made")).as("after the owner has failed").hasSize(6);
         assertThat(incoming.get()).isEmpty();
+    }
+
+    @Test
+    void aDrainingNodeKeepsEachShardUntilAnotherHasWarmedItUp() {
+        live.addAll(Set.of(1, 2));
+        assign(List.of(REST_JOB), Map.of());
+        draining.add(2);
+        ShardPlacement first = placement(1);
+        first.registerAndAssign(List.of(REST_JOB), List.of());
+        IncomingShards incoming = first.incomingShards("made");
+        assertThat(shardsOf(2, "made")).hasSize(3).isEqualTo(incoming.get());
+
+        incoming.setReady(incoming.get());
+        first.registerAndAssign(List.of(REST_JOB), List.of());
+        assertThat(shardsOf(1, "made")).hasSize(6);
+
+        draining.clear();
+        assign(List.of(REST_JOB), Map.of());
+        assertThat(shardsOf(2, "made")).as("after the maintenance").hasSize(3);
+    }
+
+    @Test
+    void aDrainingNodeKeepsTheShardsThatNoOtherNodeCanRun() {
+        live.addAll(Set.of(1, 2));
+        draining.add(2);
+
+        assign(List.of(), Map.of(2, REST_JOB));
+
+        assertThat(shardsOf(2, "made")).hasSize(6);
     }
 
     @Test
