@@ -78,7 +78,8 @@ final class UnverifiedBytes {
         return first != null && first.getKey() == 0 && first.getValue() >= Math.min(until, bytes);
     }
 
-    private int firstDamage(FileRecords file, int from, int to) {
+    private int firstDamage(FileRecords file, int begin, int to) {
+        int from = IntactBatches.skip(file, begin, to, baseOffset, endOffset);
         int at = from;
         FileChannelRecordBatch before = null;
         boolean behindGap = false;
