@@ -86,6 +86,10 @@ final class QuorumThread implements AutoCloseable {
             failure = e;
             isClosed = true;
             driver.stepDown();
+            if (e instanceof OutOfMemoryError fatal) {
+                // Stops the node, so that a service manager restarts it.
+                throw fatal;
+            }
         } catch (InterruptedException e) {
             LOG.warn("the metadata quorum thread for {} was interrupted; restart the node", directory);
             isClosed = true;

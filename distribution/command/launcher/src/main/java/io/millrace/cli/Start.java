@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "start", sortOptions = false, mixinStandardHelpOptions = true, description = "Run a node until Ctrl-C or 'millrace stop'.",
-        exitCodeListHeading = "Exit code:%n", exitCodeList = {"0:stopped by Ctrl-C, 'millrace stop' or SIGTERM", "1:failed to start", "2:invalid usage"})
+        exitCodeListHeading = "Exit code:%n", exitCodeList = {"0:stopped by Ctrl-C, 'millrace stop' or SIGTERM", "1:failed to start", "2:invalid usage",
+                "3:ran out of memory"})
 final class Start implements Callable<Integer> {
 
     @Option(names = "--data", paramLabel = "DIR", description = "Data directory (default: $$MILLRACE_DATA, or data).")
@@ -63,6 +64,7 @@ final class Start implements Callable<Integer> {
         if (background) {
             return new BackgroundStart(options).run();
         }
+        OutOfMemoryExit.install();
         Platform platform = Platform.start(options);
         // For what ends the process otherwise, such as SIGHUP.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(platform), "millrace-stop"));

@@ -197,7 +197,7 @@ public final class HttpListener implements AutoCloseable {
             traffic.answered(routed.path, method, answer.status(), System.nanoTime() - began);
         } catch (IOException e) {
             LOG.debug("client {} disconnected: {}", exchange.getRemoteAddress(), e.getMessage());
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
             LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
         }
     }
