@@ -20,7 +20,7 @@ import org.apache.kafka.streams.state.internals.StoreQueryUtils;
 /**
  * Buffers a store's changes since the last commit, and acts as both record cache and changelog writer. With caching
  * enabled, changes are forwarded downstream once per key and commit, in the order of their last update. The changelog
- * always receives only the last value of each key.
+ * receives only the last value of each key, unless {@link #keepHistory} was called.
  */
 final class ChangeBuffer {
 
@@ -57,6 +57,7 @@ final class ChangeBuffer {
     private long unreportedBytes;
     private boolean logged = true;
     private boolean forwardImmediately;
+    private boolean keepsHistory;
     private CacheFlushListener<byte[], byte[]> listener;
     private boolean sendOldValues;
     /** The head and tail of the list of changes to forward. */
@@ -79,6 +80,14 @@ final class ChangeBuffer {
     /** Forwards each update immediately, like a record cache of size 0. */
     void enableImmediateForwarding() {
         forwardImmediately = true;
+    }
+
+    /**
+     * Writes every update to the changelog unless the store is caching, as Kafka Streams does. A key-value store that is
+     * later replaced by a versioned one takes its history from there.
+     */
+    void keepHistory() {
+        keepsHistory = true;
     }
 
     /** Disables the changelog. The store has none, or its source topic serves as the changelog. */
@@ -124,6 +133,8 @@ final class ChangeBuffer {
             if (!cached || forwardImmediately) {
                 unlogged.add(change);
             }
+        } else if (keepsHistory && !isCaching()) {
+            log(change);
         }
         change.recordContext = context.recordContext();
         position.advance(change.recordContext);
@@ -215,6 +226,14 @@ final class ChangeBuffer {
     }
 
     private void writeChangelog(PendingChange change) {
+        log(change);
+        change.entry.change = null;
+        if (change.entry.value == null) {
+            onDelete.accept(change);
+        }
+    }
+
+    private void log(PendingChange change) {
         byte[] value = change.entry.value;
         if (logged && (value != null || change.inChangelog)) {
             context.logChange(
@@ -224,10 +243,7 @@ final class ChangeBuffer {
                     format.timestamp(value, change.recordContext.timestamp()),
                     NO_HEADERS,
                     EMPTY_POSITION);
-        }
-        change.entry.change = null;
-        if (value == null) {
-            onDelete.accept(change);
+            change.inChangelog = value != null;
         }
     }
 }

@@ -56,6 +56,7 @@ class HeapKeyValueStore implements KeyValueStore<Bytes, byte[]>, CachedStateStor
         this.cached = cached;
         this.persistent = persistent;
         this.changes = new ChangeBuffer(name, cached, format);
+        changes.keepHistory();
     }
 
     /** Creates a store for values without timestamps. */

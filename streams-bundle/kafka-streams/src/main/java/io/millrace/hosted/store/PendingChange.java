@@ -9,7 +9,7 @@ final class PendingChange {
     final Bytes key;
     final StoreEntry entry;
     /** Whether the changelog has a value for the key. */
-    final boolean inChangelog;
+    boolean inChangelog;
     /** The record context of the last update. */
     ProcessorRecordContext recordContext;
 
