@@ -1,8 +1,8 @@
 package io.millrace.connect.config;
 
+import io.millrace.api.text.SecretSettings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -13,22 +13,11 @@ import java.util.regex.Pattern;
  */
 public final class Secrets {
 
-    private static final String HIDDEN = "[hidden]";
     private static final int MAX_ENTRIES = 2_000;
-    private static final int MAX_LENGTH = 16_384;
 
-    private static final Pattern SECRET_KEY = Pattern.compile("(?i)(?:password|passwd|pwd|passphrase|secret|token"
-            + "|jaas\\.config|user\\.info|(?:api|secret|access|private|keystore)[._-]?key)$");
     /** Settings whose values are names that appear throughout the log. They are not masked, even from a variable. */
     private static final Pattern PUBLIC_KEY = Pattern.compile("(?i)(?:^|\\.)(?:topics?|prefix|name|class|converter"
             + "|tables?|host|hostname|port|user|username|dbname|servers|mode)$");
-    /** A URL parameter or JAAS option; the credentials in a URL; the credentials in an Oracle URL. */
-    private static final List<Pattern> EMBEDDED = List.of(
-            Pattern.compile("(?i)(?:password|pwd|secret)\\s{0,9}=\\s{0,9}[\"'{]?([^\"'}&;\\s]+)"),
-            Pattern.compile("://[^/:@\\s]*:([^/\\s]+)@"),
-            Pattern.compile("^jdbc:oracle:\\w+:[^/@]*/\"?(.+?)\"?@[^@]*$"));
-    /** Masking a word or a small number would garble unrelated text, and the gaps would give it away. */
-    private static final Pattern COMMON = Pattern.compile("(?s).{0,5}|\\p{Alpha}{0,11}|\\d{0,7}");
 
     /** Least recently used first. Guarded by the class's monitor. */
     private static final LinkedHashMap<String, String> KNOWN = new LinkedHashMap<>(16, 0.75f, true);
@@ -49,9 +38,7 @@ public final class Secrets {
                 found.putAll(of(config, key));
             }
         });
-        found.keySet()
-                .removeIf(secret ->
-                        secret.length() > MAX_LENGTH || COMMON.matcher(secret).matches());
+        found.keySet().removeIf(secret -> !SecretSettings.isDistinctive(secret));
         if (!found.isEmpty()) {
             add(found);
         }
@@ -75,13 +62,10 @@ public final class Secrets {
         if (value == null) {
             return found;
         }
-        if (SECRET_KEY.matcher(key).find()) {
-            found.put(value.strip(), HIDDEN);
+        if (SecretSettings.isSecretKey(key)) {
+            found.put(value.strip(), SecretSettings.HIDDEN);
         }
-        if (value.length() <= MAX_LENGTH) {
-            EMBEDDED.forEach(
-                    pattern -> pattern.matcher(value).results().forEach(match -> found.put(match.group(1), HIDDEN)));
-        }
+        SecretSettings.embeddedIn(value).forEach(secret -> found.put(secret, SecretSettings.HIDDEN));
         config.secrets().forEach((secret, variable) -> {
             if (value.contains(secret) && !value.equals(config.raw().get(key))) {
                 found.put(secret.strip(), variable);

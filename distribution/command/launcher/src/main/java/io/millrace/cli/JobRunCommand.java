@@ -134,7 +134,7 @@ final class JobRunCommand implements Callable<Integer> {
         Optional<Map<?, ?>> existing = jobs.stream()
                 .filter(job -> job.get("name").equals(name != null ? name : installed.orElse(null)))
                 .findFirst();
-        boolean isKept = existing.isPresent() && isKept(existing.get(), installed.orElse(null), definition);
+        boolean isKept = existing.isPresent() && isKept(rest, existing.get(), installed.orElse(null), definition);
         boolean isChanged =
                 installed.isPresent() && ((List<?>) rest.get(byName + "&sha256=" + PluginFile.sha256(file))).isEmpty();
         if (isChanged) {
@@ -162,20 +162,37 @@ final class JobRunCommand implements Callable<Integer> {
     }
 
     /** A job of the same plugin that has failed or ended is replaced, so that a corrected command line just works. */
-    private static boolean isKept(Map<?, ?> job, String plugin, Map<String, Object> definition) throws IOException {
+    private static boolean isKept(Rest rest, Map<?, ?> job, String plugin, Map<String, Object> definition)
+            throws IOException {
         boolean isSameProgram = job.containsKey("args") && job.get("plugin").equals(plugin);
         if (isSameProgram && (FAILED_STATES.contains(job.get("state")) || "STOPPED".equals(job.get("state")))) {
             return false;
         }
-        List<String> different = Stream.of("main", "args", "system_properties", "config")
-                .filter(field -> !Objects.equals(job.get(field), definition.get(field)))
-                .toList();
+        List<String> different = isSameProgram ? differences(rest, job, definition) : List.of();
         if (!isSameProgram || !different.isEmpty()) {
             throw new IOException("job " + job.get("name") + " already exists with "
                     + (isSameProgram ? "different " + String.join(" and ", different) : "another program")
                     + "; delete it first, or choose another name with --name");
         }
         return true;
+    }
+
+    /** The node hides secrets, so only it can compare a job that has some. */
+    private static List<String> differences(Rest rest, Map<?, ?> job, Map<String, Object> definition)
+            throws IOException {
+        List<String> different = Stream.of("main", "args", "system_properties", "config")
+                .filter(field -> !Objects.equals(job.get(field), definition.get(field)))
+                .toList();
+        if (different.stream().noneMatch(field -> String.valueOf(job.get(field)).contains("[hidden]"))) {
+            return different;
+        }
+        Map<String, Object> request = new LinkedHashMap<>(definition);
+        request.put("name", job.get("name"));
+        request.put("plugin", job.get("plugin"));
+        Map<?, ?> response = (Map<?, ?>)
+                rest.sendJson("POST", "/jobs/" + Rest.encode((String) job.get("name")) + "/run?compare=true", request);
+        return ((List<?>) response.get("different"))
+                .stream().map(String::valueOf).toList();
     }
 
     private void requireNoOtherJob(List<Map<?, ?>> jobs, String plugin, Path file) throws IOException {

@@ -9,6 +9,7 @@ import java.util.function.Function;
 final class Job {
 
     private final JobSpec spec;
+    private final JobSecrets secrets;
     private final boolean fromFile;
     private final JobCounters counters;
     private final String assignedAs;
@@ -23,6 +24,7 @@ final class Job {
 
     private Job(JobSpec spec, boolean fromFile, JobCounters counters, String assignedAs, Function<Throwable, Recovery> recovery) {
         this.spec = spec;
+        this.secrets = new JobSecrets(spec);
         this.fromFile = fromFile;
         this.counters = counters;
         this.assignedAs = assignedAs;
@@ -42,6 +44,7 @@ final class Job {
     /** Makes a run of this job recover from failures as the job wants. */
     <R extends Run> R supervised(R created) {
         created.recovery = recovery;
+        created.owner = assignedAs;
         return created;
     }
 
@@ -58,6 +61,10 @@ final class Job {
 
     JobSpec spec() {
         return spec;
+    }
+
+    JobSecrets secrets() {
+        return secrets;
     }
 
     /** Whether a file of the node's {@code etc} folder asked for it, rather than a REST call. */
@@ -81,6 +88,7 @@ final class Job {
 
     Run.Status status() {
         Run now = run;
-        return now == null ? idle : now.status();
+        Run.Status status = now == null ? idle : now.status();
+        return new Run.Status(status.state(), secrets.mask(status.detail()));
     }
 }

@@ -7,11 +7,14 @@ import io.millrace.streams.flow.MainSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a job file says.
@@ -107,6 +110,15 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
             fields.put("system_properties", spec.systemProperties());
         });
         return fields;
+    }
+
+    /** The names of the fields that have another value in the other one. A client cannot tell, because it sees no secrets. */
+    List<String> differences(JobSpec other) {
+        Map<String, Object> own = mainFields();
+        own.put("config", config);
+        Map<String, Object> others = other.mainFields();
+        others.put("config", other.config);
+        return Stream.of("plugin", "main", "args", "system_properties", "config").filter(field -> !Objects.equals(own.get(field), others.get(field))).toList();
     }
 
     byte[] toJson() {

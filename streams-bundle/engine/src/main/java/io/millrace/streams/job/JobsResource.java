@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** {@code /jobs} as far as it is about this node: list, look, create, delete, restart. */
 final class JobsResource {
@@ -46,7 +47,7 @@ final class JobsResource {
             };
             case 3 -> {
                 if (path.get(2).equals("plan") && call.method().equals("GET")) {
-                    yield plan(call, run(path.get(1)));
+                    yield plan(call, run(path.get(1)), job(path.get(1)).secrets());
                 }
                 if (path.get(2).equals("stores") && call.method().equals("GET")) {
                     yield json(200, run(path.get(1)).stores().keySet());
@@ -90,10 +91,10 @@ final class JobsResource {
         return run;
     }
 
-    private static HttpAnswer plan(HttpCall call, Run run) {
+    private static HttpAnswer plan(HttpCall call, Run run, JobSecrets secrets) {
         boolean drawn = call.parameter("format").map("mermaid"::equals).orElse(call.headers().getOrDefault("accept", "").contains("mermaid"));
         return new HttpAnswer(200, Map.of("Content-Type", drawn ? "text/vnd.mermaid; charset=utf-8" : "text/plain; charset=utf-8"),
-                (drawn ? run.definition().drawing(run.spec.name()) : run.definition().text(run.spec.name())).getBytes(StandardCharsets.UTF_8));
+                secrets.mask(drawn ? run.definition().drawing(run.spec.name()) : run.definition().text(run.spec.name())).getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param mainJob the name in {@code POST /jobs/{name}/run}, which needs more rights because it can run any class of a plugin; else null */
@@ -109,6 +110,16 @@ final class JobsResource {
         }
         if (mainJob != null && !(spec.main().isPresent() && spec.name().equals(mainJob))) {
             throw new HttpError(400, "the request must have the field plugin, and the name " + mainJob);
+        }
+        Optional<String> compare = call.parameter("compare");
+        if (compare.isPresent() && mainJob == null) {
+            throw new HttpError(400, "the query parameter compare is supported only by POST /jobs/{name}/run");
+        }
+        if (compare.isPresent()) {
+            if (!Boolean.parseBoolean(compare.get())) {
+                throw new HttpError(400, "the query parameter compare must be true, or left out");
+            }
+            return json(200, Map.of("different", job(spec.name()).spec().differences(spec)));
         }
         if (!made.create(spec)) {
             throw new HttpError(409, "job " + spec.name() + " already exists; delete it first or choose another name");
@@ -131,8 +142,8 @@ final class JobsResource {
         ObjectNode node = MAPPER.createObjectNode();
         node.put("name", job.spec().name());
         node.put("job", job.spec().job());
-        node.set("config", MAPPER.valueToTree(job.spec().config()));
-        job.spec().mainFields().forEach((field, value) -> node.set(field, MAPPER.valueToTree(value)));
+        node.set("config", MAPPER.valueToTree(job.secrets().redacted().config()));
+        job.secrets().redacted().mainFields().forEach((field, value) -> node.set(field, MAPPER.valueToTree(value)));
         node.put("state", status.state().name());
         node.put("detail", status.detail());
         if (plugin != null) {

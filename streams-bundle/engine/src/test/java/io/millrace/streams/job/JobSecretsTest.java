@@ -1,0 +1,60 @@
+package io.millrace.streams.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.streams.flow.MainSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JobSecretsTest {
+
+    private static JobSecrets secrets(Map<String, String> settings, String... args) {
+        return new JobSecrets(
+                new JobSpec("job", "app", settings, Optional.of(new MainSpec("app", "", List.of(args), settings))));
+    }
+
+    @Test
+    void settingsAndSystemPropertiesShowNoPasswords() {
+        JobSpec shown = secrets(Map.of(
+                        "db.password", "x",
+                        "basic.auth.user.info", "ann:x",
+                        "db.url", "jdbc:postgresql://db/shop?user=ann&password=s3cret",
+                        "input", "orders"))
+                .redacted();
+
+        assertThat(shown.config())
+                .isEqualTo(shown.main().orElseThrow().systemProperties())
+                .isEqualTo(Map.of(
+                        "db.password", "[hidden]",
+                        "basic.auth.user.info", "[hidden]",
+                        "db.url", "jdbc:postgresql://db/shop?user=ann&password=[hidden]",
+                        "input", "orders"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --password s3cret orders           | --password [hidden] orders
+        --api-key c2VjcmV0== orders        | --api-key [hidden] orders
+        --spring.datasource.password=a=b   | --spring.datasource.password=[hidden]
+        token=abc --topic=orders           | token=[hidden] --topic=orders
+        postgres://ann:s3cret@db/shop?a=b  | postgres://ann:[hidden]@db/shop?a=b
+        --url=https://ann:s3cret@registry  | --url=https://ann:[hidden]@registry
+        password orders                    | password orders
+        """)
+    void argumentsShowNoPasswords(String given, String expected) {
+        JobSpec shown = secrets(Map.of(), given.split(" ")).redacted();
+
+        assertThat(shown.main().orElseThrow().args()).containsExactly(expected.split(" "));
+    }
+
+    @Test
+    void anErrorIsMaskedUnlessThePasswordIsAPlainWord() {
+        JobSecrets secrets = secrets(Map.of("db.password", "s3cret-1", "other.password", "login"));
+
+        assertThat(secrets.mask("login with s3cret-1 failed")).isEqualTo("login with [hidden] failed");
+    }
+}
