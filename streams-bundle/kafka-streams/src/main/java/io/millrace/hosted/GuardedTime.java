@@ -1,7 +1,7 @@
 package io.millrace.hosted;
 
+import io.millrace.streams.heap.HeapAbortError;
 import io.millrace.streams.heap.HeapGate;
-import io.millrace.streams.heap.HeapGuard;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +31,9 @@ final class GuardedTime implements Time {
         this.gate = gate;
     }
 
-    static Time of(String job) {
-        return HeapGuard.get().gate(job).<Time>map(GuardedTime::new).orElse(Time.SYSTEM);
+    /** Returns the time for the job that the calling thread belongs to. */
+    static Time ofCurrentJob() {
+        return HeapGate.current().<Time>map(GuardedTime::new).orElse(Time.SYSTEM);
     }
 
     @Override
@@ -59,7 +60,7 @@ final class GuardedTime implements Time {
             }
         } else if (allocated > limit && isProcessing()) {
             limits.put(thread.threadId(), Long.MAX_VALUE);
-            throw new AbortError();
+            throw new HeapAbortError();
         }
     }
 
@@ -67,16 +68,6 @@ final class GuardedTime implements Time {
     private static boolean isProcessing() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("runLoop")));
-    }
-
-    /** An error, because the program's exception handlers could skip the record after an exception. */
-    private static final class AbortError extends Error {
-
-        private static final long serialVersionUID = 1L;
-
-        AbortError() {
-            super("the thread was aborted because the heap is nearly full");
-        }
     }
 
     @Override

@@ -52,7 +52,7 @@ final class StreamsLife implements ProgramLife {
         instances.configure(settings.job(), properties);
         KafkaClientSupplier clients = code.clientSupplier().orElseGet(() -> properties.containsKey(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG)
                 ? new StreamsConfig(properties).getKafkaClientSupplier() : new InProcessClientSupplier(logs, settings.job(), instances));
-        KafkaStreams streams = new KafkaStreams(topology, properties, clients, GuardedTime.of(settings.job()));
+        KafkaStreams streams = new KafkaStreams(topology, properties, clients, GuardedTime.ofCurrentJob());
         StreamsLife life = new StreamsLife(settings.job(), streams, code.loader(), instances.onNodeLoss(() -> EarlierLife.endAll(settings, instances)));
         streams.setUncaughtExceptionHandler(e -> {
             HeapGuard.get().onFailure(e);

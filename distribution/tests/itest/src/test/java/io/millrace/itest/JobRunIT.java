@@ -328,6 +328,37 @@ class JobRunIT {
 
     @Tag(Suite.COMPAT)
     @Test
+    void theDefaultClientSupplierProvidesTheClients() throws Exception {
+        new CountingAppJob(directory, "supplied").produce(client(), "tea 1 green");
+        new CountingAppJob(directory, "supplied-out").produce(client(), "tea 0 none");
+        runSmall("supplied", "--", "supplier", "supplied");
+
+        await(
+                () -> node.get("/jobs/supplied/stores/latest/entries")
+                        .path("entries")
+                        .toString(),
+                "[{\"key\":\"tea\",\"value\":\"GREEN\"}]"::equals);
+        assertThat(node.get("/jobs/supplied").path("engine").asText()).isEqualTo("kafka-streams");
+        node.send("DELETE", "/jobs/supplied", null);
+    }
+
+    @Tag(Suite.COMPAT)
+    @Test
+    void secretsAreHiddenAndStillTellOneCommandLineFromAnother() throws Exception {
+        String[] line = {"db.password=s3cret-1", "-Dapi.key=s3cret-2", "--", "one", "vault", "--token", "s3cret-3"};
+        assertThat(runSmall("vault", line).exitCode()).isZero();
+
+        assertThat(node.get("/jobs") + command("job", "plan", "vault").output())
+                .contains("[\"one\",\"vault\",\"--token\",\"[hidden]\"]")
+                .doesNotContain("s3cret");
+        assertThat(runSmall("vault", line).exitCode()).isZero();
+        line[line.length - 1] = "another";
+        assertThat(runSmall("vault", line).output()).contains("already exists with different args;");
+        node.send("DELETE", "/jobs/vault", null);
+    }
+
+    @Tag(Suite.COMPAT)
+    @Test
     void whatCannotBeHonouredIsRejectedByName() throws Exception {
         assertThat(runSmall("wrong", "--main", "NoSuchClass").output()).contains("has no class NoSuchClass");
         assertThat(runSmall("wrong", "-Djavax.net.ssl.trustStore=x").output())

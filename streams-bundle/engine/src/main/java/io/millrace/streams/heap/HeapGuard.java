@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ public final class HeapGuard {
 
     /** How long a job may take to stop. Other jobs wait meanwhile, and their transactions must not time out. */
     private static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    /** How long a stopped job's last threads, cleaners and JIT compilations may still refer to its objects. */
+    private static final long SETTLE_MILLIS = 250;
 
     private static final int RESERVE_BYTES = 3 << 20;
 
@@ -50,6 +54,8 @@ public final class HeapGuard {
     private volatile boolean examining;
     private volatile boolean disabled;
 
+    private final AtomicLong examinations = new AtomicLong();
+
     /** Memory for closing a job that has used up the heap. Null after it was released. */
     private volatile byte[] reserve;
 
@@ -72,7 +78,8 @@ public final class HeapGuard {
     /** After the last release, the guard forgets the job, including its failure. */
     public synchronized void release(String job) {
         if (--gates.get(job).references == 0) {
-            gates.remove(job);
+            // A thread pool in a static field can outlive the job, and serve its successor.
+            gates.remove(job).release();
         }
     }
 
@@ -110,11 +117,31 @@ public final class HeapGuard {
 
     private synchronized void examineIfNeeded() {
         if (!examining && policy.needsCheck(pool.getUsage().getUsed())) {
-            Thread thread = Thread.ofPlatform().name("heap-guard").daemon().unstarted(this::examine);
-            thread.setContextClassLoader(HeapGuard.class.getClassLoader());
-            thread.start();
+            newThread("heap-guard", this::examine).start();
+            examinations.incrementAndGet();
             examining = true;
         }
+    }
+
+    /** Returns a thread that inherits nothing from the calling one, which belongs to a job. */
+    static Thread newThread(String name, Runnable task) {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        while (root.getParent() != null) {
+            root = root.getParent();
+        }
+        Thread thread = Thread.ofPlatform()
+                .group(root)
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .unstarted(task);
+        thread.setContextClassLoader(HeapGuard.class.getClassLoader());
+        return thread;
+    }
+
+    /** Returns how many examinations have begun. */
+    long examinations() {
+        return examinations.get();
     }
 
     boolean isExamining() {
@@ -203,6 +230,9 @@ public final class HeapGuard {
             }
             try {
                 gate.awaitAttemptsEnded(STOP_TIMEOUT_NANOS);
+                // Memory that is released only after the measurement would be attributed to the next job.
+                System.gc();
+                Thread.sleep(SETTLE_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.hooks.weaving.WeavingHook;
 import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ public final class Activator implements BundleActivator {
 
     @Override
     public void start(BundleContext context) {
+        context.registerService(WeavingHook.class, new LoopWeaver(), null);
         NodeConfig config = NodeConfig.of(context);
         JobFiles files = new JobFiles(config.etc().resolve("jobs"), config.data().resolve("streams/jobs"));
         ServiceReference<ProgramHost> host = context.getServiceReference(ProgramHost.class);

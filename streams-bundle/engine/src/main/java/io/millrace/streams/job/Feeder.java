@@ -25,6 +25,8 @@ final class Feeder {
     private static final int SLICES_AHEAD = 2;
     private static final Duration LOOK_UP = Duration.ofMillis(500);
 
+    private static final RuntimeException OUT_OF_MEMORY = new IllegalStateException("the node had no memory left to read the job's input");
+
     private final LogReader reader;
     private final InputPartition input;
     private final Runnable signal;
@@ -66,6 +68,10 @@ final class Feeder {
             // stopped
         } catch (RuntimeException e) {
             failure = e;
+            signal.run();
+        } catch (OutOfMemoryError e) {
+            // Without the cause, which would fail the job for good: any job may have filled the heap.
+            failure = OUT_OF_MEMORY;
             signal.run();
         }
     }

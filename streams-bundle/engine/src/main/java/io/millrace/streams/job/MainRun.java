@@ -72,7 +72,7 @@ final class MainRun extends Run {
         status = new Status(JobState.STARTING, "main() has not started KafkaStreams yet");
         warning = "";
         try (MainProcess process = launcher.launch(this::reserve)) {
-            while (!stop.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+            while (!stop.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS) && !heap.isStopped()) {
                 MainProcess.Status now = incompatibility == null
                         ? process.status()
                         : new MainProcess.Status(MainProcess.Phase.REJECTED, incompatibility, null);
@@ -101,6 +101,12 @@ final class MainRun extends Run {
         } finally {
             children.values().forEach(Child::close);
         }
+    }
+
+    /** The guard stops the whole program, because any of its threads and static fields may hold the memory. */
+    @Override
+    boolean isGuarded() {
+        return true;
     }
 
     private Application reserve(String id) {

@@ -42,10 +42,13 @@ abstract class Run implements LocalInstance {
     Function<Throwable, Recovery> recovery = _ -> Recovery.BACK_OFF;
     /** Set before the first attempt. */
     volatile HeapGate heap;
+    /** The name of the job whose memory this run's counts as. Set before the start. */
+    String owner;
 
     Run(JobSpec spec, JobCounters counters) {
         this.spec = spec;
         this.counters = counters;
+        this.owner = spec.name();
     }
 
     /** One life of it. @return why it failed; empty if it was told to stop, or to begin another one */
@@ -162,11 +165,12 @@ abstract class Run implements LocalInstance {
     }
 
     private void watch() {
-        heap = HeapGuard.get().acquire(spec.name());
+        heap = HeapGuard.get().acquire(owner);
+        heap.adoptCurrentThread();
         try {
             supervise();
         } finally {
-            HeapGuard.get().release(spec.name());
+            HeapGuard.get().release(owner);
         }
     }
 

@@ -11,6 +11,7 @@ import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
+import io.millrace.streams.heap.HeapAbortError;
 import io.millrace.streams.heap.HeapGate;
 import io.millrace.streams.heap.HeapGuard;
 import io.millrace.streams.local.LocalCheckpoints;
@@ -38,6 +39,7 @@ final class ShardWarmUp {
     };
 
     private final String job;
+    private final String owner;
     private final Flow flow;
     private final Shard shard;
     private final LocalLogs logs;
@@ -46,9 +48,20 @@ final class ShardWarmUp {
     private volatile boolean cancelled;
     private boolean lacksHeap;
 
-    /** @param loader the class loader of the job's plugin */
-    ShardWarmUp(String job, Flow flow, Shard shard, ClassLoader loader, LocalLogs logs, LocalCheckpoints checkpoints) {
+    /**
+     * @param owner  the name under which the heap guard knows the job
+     * @param loader the class loader of the job's plugin
+     */
+    ShardWarmUp(
+            String job,
+            String owner,
+            Flow flow,
+            Shard shard,
+            ClassLoader loader,
+            LocalLogs logs,
+            LocalCheckpoints checkpoints) {
         this.job = job;
+        this.owner = owner;
         this.flow = flow;
         this.shard = shard;
         this.logs = logs;
@@ -86,7 +99,7 @@ final class ShardWarmUp {
     }
 
     private void run() {
-        HeapGate heap = HeapGuard.get().acquire(job);
+        HeapGate heap = HeapGuard.get().acquire(owner);
         heap.enter();
         heap.beginAttempt();
         try {
@@ -101,7 +114,7 @@ final class ShardWarmUp {
                     return;
                 }
             }
-        } catch (InterruptedException | RuntimeException | LinkageError e) {
+        } catch (InterruptedException | RuntimeException | LinkageError | HeapAbortError e) {
             LOG.warn(
                     "job {} cannot warm up shard {}, which will restore its state after the move: {}",
                     job,
@@ -109,7 +122,7 @@ final class ShardWarmUp {
                     Run.message(e));
         } finally {
             heap.endAttempt();
-            HeapGuard.get().release(job);
+            HeapGuard.get().release(owner);
         }
     }
 

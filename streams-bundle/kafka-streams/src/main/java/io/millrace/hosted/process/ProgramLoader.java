@@ -1,5 +1,6 @@
 package io.millrace.hosted.process;
 
+import io.millrace.streams.heap.LoopInstrumenter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
@@ -25,7 +26,7 @@ public final class ProgramLoader extends URLClassLoader {
     }
 
     private static final List<String> FROM_THIS_BUNDLE =
-            List.of("org.apache.kafka.streams.", "org.rocksdb.", "io.millrace.hosted.");
+            List.of("org.apache.kafka.streams.", "org.rocksdb.", "io.millrace.hosted.", "io.millrace.streams.heap.");
     private static final List<String> FROM_KAFKA_BUNDLE =
             List.of("org.apache.kafka.clients.", "org.apache.kafka.common.", "org.apache.kafka.server.");
 
@@ -106,7 +107,8 @@ public final class ProgramLoader extends URLClassLoader {
         }
         // This stream's jar is closed together with the loader.
         try (InputStream in = getResourceAsStream(file)) {
-            byte[] bytes = CallRewriter.rewrite(in.readAllBytes());
+            byte[] redirected = CallRewriter.rewrite(in.readAllBytes());
+            byte[] bytes = LoopInstrumenter.instrument(redirected).orElse(redirected);
             URLConnection connection = url.openConnection();
             URL source = getURLs()[0];
             if (connection instanceof JarURLConnection jar) {

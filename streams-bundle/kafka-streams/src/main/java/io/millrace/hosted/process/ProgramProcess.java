@@ -3,6 +3,8 @@ package io.millrace.hosted.process;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.streams.flow.MainSpec;
+import io.millrace.streams.heap.HeapGate;
+import io.millrace.streams.heap.HeapGuard;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -112,6 +114,7 @@ public final class ProgramProcess {
 
     private void runMain(String className, List<String> args) {
         try {
+            HeapGuard.get().gate(job).ifPresent(HeapGate::adoptCurrentThread);
             Class<?> type = loadMainClass(className);
             Method method = mainMethod(type);
             method.setAccessible(true);
@@ -127,6 +130,7 @@ public final class ProgramProcess {
                     receiver, method.getParameterCount() == 0 ? null : new Object[] {args.toArray(String[]::new)});
         } catch (Throwable e) {
             Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
+            HeapGuard.get().onFailure(cause);
             if (!exiting) {
                 mainFailure = cause;
                 group.uncaughtException(main, cause);

@@ -1,9 +1,11 @@
 package io.millrace.itest.programs;
 
 import java.util.ArrayList;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
@@ -13,7 +15,7 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 
-/** Keeps 50 KB for each record. The setting {@code keeps} says where. */
+/** Keeps 50 KB for each record, or allocates endlessly. The setting {@code keeps} says how. */
 public final class Hoarding implements Function<Properties, Topology> {
 
     private static final int BYTES = 50_000;
@@ -51,8 +53,38 @@ public final class Hoarding implements Function<Properties, Topology> {
                         store.put(key, new byte[BYTES]);
                     }
                 }
+                case "loop" -> fill();
+                case "stream" -> Stream.generate(() -> new byte[100]).forEach(field::add);
+                case "catch" -> {
+                    while (true) {
+                        try {
+                            fillField();
+                        } catch (Throwable _) {
+                            // As careless retry loops do.
+                        }
+                    }
+                }
+                case "thread" -> {
+                    if (field.isEmpty()) {
+                        field.add(new byte[0]);
+                        new Thread(Hoarder::fill).start();
+                    }
+                }
                 case "array" -> field.add(new byte[Integer.MAX_VALUE / 2]);
                 default -> throw new IllegalArgumentException(keeps);
+            }
+        }
+
+        private void fillField() {
+            while (true) {
+                field.add(new byte[BYTES]);
+            }
+        }
+
+        private static void fill() {
+            List<byte[]> local = new LinkedList<>();
+            while (local.size() < Integer.MAX_VALUE) {
+                local.add(new byte[100]);
             }
         }
     }
