@@ -30,7 +30,8 @@ public final class PeerStream implements AutoCloseable {
      */
     private static final int TLS_ALERT = 0x15_03;
     /**
-     * The JDK reads into a heap buffer through a per-thread direct buffer of the same size. Chunking keeps that small.
+     * The JDK reads and writes a heap buffer through a per-thread direct buffer of the same size. Chunking keeps that
+     * small, and saves copying the whole rest again after each partial write.
      */
     private static final int CHUNK = 128 * 1024;
 
@@ -176,7 +177,9 @@ public final class PeerStream implements AutoCloseable {
                         .flip(),
                 head
             };
-            while (head.hasRemaining() || buffers[0].hasRemaining()) {
+            int end = head.limit();
+            while (head.position() < end || buffers[0].hasRemaining()) {
+                head.limit(head.isDirect() ? end : Math.min(end, head.position() + CHUNK));
                 if (tls == null) {
                     channel.write(buffers);
                 } else {

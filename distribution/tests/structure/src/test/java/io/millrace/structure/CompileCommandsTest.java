@@ -27,7 +27,14 @@ class CompileCommandsTest {
         List<String> lines = Files.readAllLines(Path.of("../../assembly/src/main/millrace/lib/compile-commands"));
         assertThat(lines).startsWith("quiet").hasSizeGreaterThan(1);
         List<String> cuts = lines.stream().filter(line -> line.startsWith(CUT)).toList();
-        assertThat(methods()).containsAll(cuts.stream().map(line -> line.substring(CUT.length())).toList());
+        Set<String> own = methods();
+        for (String cut : cuts) {
+            String method = cut.substring(CUT.length());
+            if (!own.contains(method)) {
+                String[] names = method.split("::");
+                assertThat(Class.forName(names[0], false, null).getDeclaredMethods()).as(cut).extracting(Method::getName).contains(names[1]);
+            }
+        }
         for (String line : lines.subList(1 + cuts.size(), lines.size())) {
             Matcher limit = LIMIT.matcher(line);
             assertThat(limit.matches()).as(line).isTrue();

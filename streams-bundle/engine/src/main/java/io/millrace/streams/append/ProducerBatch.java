@@ -23,6 +23,9 @@ final class ProducerBatch {
 
     static final int HEADER_SIZE = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
 
+    /** The largest array that fits into G1's smallest region. One that is a little larger takes two. */
+    private static final int REGION_BYTES = (1 << 20) - 64;
+
     private final TopicPartition partition;
     private final long createdNanos = System.nanoTime();
     private final List<RecordFuture> recordsWithCallback = new ArrayList<>();
@@ -68,8 +71,8 @@ final class ProducerBatch {
      */
     int add(long timestamp, byte[] key, byte[] value, Header[] headers, int maxSize) {
         if (bytes.length - end < maxSize) {
-            bytes = Arrays.copyOf(bytes, (int)
-                    Math.min(Integer.MAX_VALUE - 8, Math.max(4L * bytes.length, (long) end + maxSize)));
+            long grown = Math.min(4L * bytes.length, Math.max(REGION_BYTES, bytes.length + (long) bytes.length / 2));
+            bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 8, Math.max(grown, (long) end + maxSize)));
         }
         if (count == 0) {
             firstTimestamp = timestamp;

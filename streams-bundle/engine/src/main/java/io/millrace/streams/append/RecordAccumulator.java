@@ -32,7 +32,7 @@ import org.apache.kafka.common.header.Header;
 final class RecordAccumulator {
 
     private static final int MAX_POOLED_BUFFERS = 16;
-    private static final int MAX_POOLED_BYTES = 4 << 20;
+    private static final int MAX_POOLED_BYTES = 8 << 20;
     private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
 
     private final LogWriter writer;

@@ -16,14 +16,27 @@ final class CommitPace {
 
     private static final long SLACK_MILLIS = 60_000;
 
+    /** With a backlog, a transaction lasts this many times as long as the last commit waited for the broker, but no longer than the limit. */
+    private static final int BACKLOG_FACTOR = 10;
+    private static final long BACKLOG_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final long intervalNanos;
+    private final boolean adapts;
+    /** By how much the open transaction may still be extended. */
+    private long extensionNanos;
     private int stride = 1;
     private long mostRecords = 1;
     private long records;
     private long dueAt;
 
     CommitPace(long intervalNanos) {
+        this(intervalNanos, false);
+    }
+
+    /** @param adapts whether a backlog may extend the interval, because nobody has chosen it */
+    CommitPace(long intervalNanos, boolean adapts) {
         this.intervalNanos = intervalNanos;
+        this.adapts = adapts;
     }
 
     /**
@@ -70,6 +83,26 @@ final class CommitPace {
 
     boolean isDue(long now) {
         return records > 0 && (records >= mostRecords || now - dueAt >= 0);
+    }
+
+    /**
+     * Postpones a commit that is due, once, if commits are slow and the results are late by more than an interval anyway.
+     *
+     * @param lag the records that wait to be processed
+     * @return whether it did
+     */
+    boolean postpone(long lag) {
+        if (extensionNanos <= 0 || lag <= records || records >= mostRecords) {
+            return false;
+        }
+        dueAt += extensionNanos;
+        extensionNanos = 0;
+        return true;
+    }
+
+    /** @param nanos how long the last commit waited for the broker */
+    void acknowledged(long nanos) {
+        extensionNanos = adapts ? Math.min(BACKLOG_LIMIT_NANOS, BACKLOG_FACTOR * nanos) - intervalNanos : 0;
     }
 
     long untilDue(long now) {

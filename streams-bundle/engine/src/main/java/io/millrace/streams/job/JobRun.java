@@ -110,7 +110,7 @@ final class JobRun extends Run {
 
     /** Starts to build the local checkpoints of this run's shard, instead of running it. */
     ShardWarmUp warmUp() {
-        return new ShardWarmUp(spec.name(), flow, share, loader, logs, checkpoints).start();
+        return new ShardWarmUp(spec.name(), owner, flow, share, loader, logs, checkpoints).start();
     }
 
     /** One life of the workers. @return why it failed; empty if it was told to stop, or its topics changed */
@@ -126,7 +126,8 @@ final class JobRun extends Run {
             JobTopics topics = found.get();
             status = new Status(JobState.STARTING, status.detail());
             long longest = admin.longestTransaction(broker.isForeign() ? OptionalInt.empty() : OptionalInt.of(broker.nodeId()));
-            Workers.Pace pace = new Workers.Pace(threads, commitMillis, CommitPace.transactionMillis(commitMillis, longest));
+            Workers.Pace pace = new Workers.Pace(threads, commitMillis, !spec.config().containsKey("commit.interval.ms"),
+                    CommitPace.transactionMillis(commitMillis, longest));
             made = Workers.share(new JobStart(spec.name(), topics.flow(), share, hasRivals, topics, logs, this::isStopping), client, admin, pace, counters,
                     checkpoints);
             tasks = made.tasks();

@@ -27,9 +27,9 @@ final class Transactions implements Output, AutoCloseable {
 
     /**
      * In a cluster, each batch costs a round of replication and an fsync on every replica. Unlike Kafka's producer, the in-process one grows a batch
-     * as needed, and keeps it within the topic's limit.
+     * as needed, and keeps it within the topic's limit. A full batch fits into one region of G1.
      */
-    private static final int IN_PROCESS_BATCH_BYTES = 256 * 1024;
+    private static final int IN_PROCESS_BATCH_BYTES = 1_000_000;
 
     private final Producer<byte[], byte[]> producer;
     private final ConsumerGroupMetadata group;

@@ -62,7 +62,7 @@ final class Worker {
      * @param ready   with the positions of all inputs
      * @param settled of an input topic, see {@link InputPartition#start}
      */
-    Worker(String job, Transactions transactions, List<Task> tasks, LocalLogs logs, JobStart.Ready ready, Predicate<String> settled, long commitMillis,
+    Worker(String job, Transactions transactions, List<Task> tasks, LocalLogs logs, JobStart.Ready ready, Predicate<String> settled, CommitPace pace,
             JobCounters counters, LocalCheckpoints checkpoints) {
         this.job = job;
         this.state = new LocalState(job, logs, checkpoints, new ActiveChangelogs(ready.beginning().positions(), transactions), this::mustStop);
@@ -72,7 +72,7 @@ final class Worker {
         this.ready = ready;
         this.settled = settled;
         this.counters = counters;
-        this.pace = new CommitPace(TimeUnit.MILLISECONDS.toNanos(commitMillis));
+        this.pace = pace;
     }
 
     /** Reads the changelogs to their end. */
@@ -138,7 +138,7 @@ final class Worker {
                 continue;
             }
             long now = System.nanoTime();
-            if (pace.isDue(now)) {
+            if (isCommitDue(now)) {
                 commit();
                 continue;
             }
@@ -165,6 +165,14 @@ final class Worker {
         for (StoreCheckpointer store : state.dueAtStop()) {
             store.save();
         }
+    }
+
+    private boolean isCommitDue(long now) {
+        return pace.isDue(now) && !pace.postpone(lag());
+    }
+
+    private long lag() {
+        return feeders.stream().mapToLong(Feeder::lag).sum();
     }
 
     private void checkpointIfDue() throws InterruptedException {
@@ -224,7 +232,7 @@ final class Worker {
             long now = System.nanoTime();
             pace.processed(processed, now - before, now);
             done += processed;
-            if (processed > 0 && (pace.isDue(now) || task.wantsCommit())) {
+            if (processed > 0 && (isCommitDue(now) || task.wantsCommit())) {
                 commit();
                 now = System.nanoTime();
             }
@@ -260,7 +268,9 @@ final class Worker {
                 moved.put(partition, now);
             }
         }
+        long sent = System.nanoTime();
         long written = ready.positions().commit(transactions, moved);
+        pace.acknowledged(System.nanoTime() - sent);
         counters.committed(System.nanoTime() - began, written);
         tasks.forEach(Task::committed);
         publish();
@@ -282,11 +292,10 @@ final class Worker {
             LOG.warn("job {} has dropped {} late records, so results of their windows are incomplete; raise the grace period above the age of "
                     + "the oldest record in a snapshot or backlog", job, late);
         }
-        long lag = feeders.stream().mapToLong(Feeder::lag).sum();
         counters.processed(processed - progress.processed(), late - progress.late(), dropped - progress.dropped());
         Map<TopicPartition, Long> offsets = new HashMap<>();
         committed.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
-        progress = new Progress(processed, late, dropped, entries, lag, offsets);
+        progress = new Progress(processed, late, dropped, entries, lag(), offsets);
     }
 
     void stop() {

@@ -45,7 +45,10 @@ final class Workers implements AutoCloseable {
     }
 
     /** How many workers there are, how often each commits, and after what time the broker gives a transaction up. */
-    record Pace(int threads, long commitMillis, long transactionMillis) {
+    record Pace(int threads, long commitMillis, boolean isDefaultInterval, long transactionMillis) {
+        CommitPace ofWorker() {
+            return new CommitPace(TimeUnit.MILLISECONDS.toNanos(commitMillis), isDefaultInterval);
+        }
     }
 
     /** Blocks until what an earlier instance of the job still committed is settled. */
@@ -85,7 +88,7 @@ final class Workers implements AutoCloseable {
             List<Worker> made = new ArrayList<>();
             for (int i = 0; i < pace.threads(); i++) {
                 made.add(new Worker(start.job(), transactions.get(i), shares.get(i), start.logs(), ready,
-                        topic -> settled(topic, writers), pace.commitMillis(), counters, checkpoints));
+                        topic -> settled(topic, writers), pace.ofWorker(), counters, checkpoints));
             }
             return new Workers(made, count, ready, shared);
         } catch (RuntimeException | InterruptedException e) {

@@ -63,6 +63,37 @@ class CommitPaceTest {
         assertThat(longest).isLessThan(TimeUnit.SECONDS.toNanos(5));
     }
 
+    /** Returns a pace whose commit is due at the interval, with 100 records, after one that took that long. */
+    private static CommitPace afterCommit(boolean adapts, long commitMillis) {
+        CommitPace pace = new CommitPace(INTERVAL, adapts);
+        for (int i = 0; i < 10; i++) {
+            pace.processed(1_000, 0, 0);
+            pace.committed(0);
+        }
+        pace.acknowledged(TimeUnit.MILLISECONDS.toNanos(commitMillis));
+        pace.processed(100, 0, 0);
+        return pace;
+    }
+
+    @Test
+    void aBacklogPostponesASlowCommitOnceAndWithinALimit() {
+        CommitPace slow = afterCommit(true, 30);
+        CommitPace stalled = afterCommit(true, 5_000);
+
+        assertThat(slow.postpone(101)).isTrue();
+        assertThat(slow.postpone(101)).isFalse();
+        assertThat(slow.untilDue(0)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(300));
+        assertThat(stalled.postpone(101)).isTrue();
+        assertThat(stalled.untilDue(0)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(500));
+    }
+
+    @Test
+    void theIntervalHoldsWithoutABacklogWithQuickCommitsAndIfItWasChosen() {
+        assertThat(afterCommit(true, 30).postpone(100)).isFalse();
+        assertThat(afterCommit(true, 10).postpone(1_000_000)).isFalse();
+        assertThat(afterCommit(false, 30).postpone(1_000_000)).isFalse();
+    }
+
     @Test
     void quickRecordsAreCommittedOncePerInterval() {
         process(10_000_000, _ -> 1_000, 10);
