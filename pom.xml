@@ -52,6 +52,8 @@
     <snappy.version>1.1.10.12</snappy.version>
     <jose4j.version>0.9.6</jose4j.version>
     <re2j.version>1.8</re2j.version>
+    <hash4j.version>0.22.0</hash4j.version>
+    <yammer-metrics.version>2.2.0</yammer-metrics.version>
     <zstd.version>1.5.7-28</zstd.version>
     <debezium.version>3.6.1.Final</debezium.version>
     <postgresql.version>42.7.14</postgresql.version>

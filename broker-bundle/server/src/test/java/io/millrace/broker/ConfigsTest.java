@@ -344,6 +344,9 @@ class ConfigsTest {
     void groupsHaveAConfigurationThatIsKeptAndChecked() throws Exception {
         Map<String, String> kafka = KafkaFacts.read("group-configs.txt").stream()
                 .collect(Collectors.toMap(line -> line[0], line -> line[1] + " " + line[2] + " [" + line[3] + "]"));
+        // Lower than Kafka's, so that groups rebalance sooner.
+        Map.of("heartbeat.interval.ms", 1000, "assignment.interval.ms", 100, "initial.rebalance.delay.ms", 500).forEach((suffix, value) ->
+                kafka.replaceAll((name, line) -> name.endsWith(suffix) ? value + " INT [group." + name + "=" + value + "]" : line));
         assertThat(describe(GROUP).entries().stream().collect(Collectors.toMap(ConfigEntry::name, entry -> entry.value() + " " + entry.type() + " "
                 + entry.synonyms().stream().map(level -> level.name() + "=" + level.value()).toList()))).containsExactlyInAnyOrderEntriesOf(kafka);
         alter(GROUP, OpType.SET, "consumer.session.timeout.ms", "50000", OpType.SET, "share.auto.offset.reset", "by_duration:PT1H");
@@ -352,7 +355,7 @@ class ConfigsTest {
             assertThat(entry.value()).isEqualTo("50000");
             assertThat(entry.source()).isEqualTo(ConfigSource.DYNAMIC_GROUP_CONFIG);
         });
-        assertRefused(GROUP, InvalidConfigurationException.class, "45000 to 60000", OpType.SET, "consumer.session.timeout.ms", "70000");
+        assertRefused(GROUP, InvalidConfigurationException.class, "6000 to 60000", OpType.SET, "consumer.session.timeout.ms", "70000");
         assertRefused(GROUP, InvalidConfigurationException.class, "by_duration", OpType.SET, "share.auto.offset.reset", "tomorrow");
         assertRefused(GROUP, InvalidConfigurationException.class, "Unknown group config name", OpType.SET, "colour", "1");
         assertRefused(new ConfigResource(Type.GROUP, ""), InvalidRequestException.class, "Default group resources are not allowed",

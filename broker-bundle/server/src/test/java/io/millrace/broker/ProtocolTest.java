@@ -193,10 +193,9 @@ class ProtocolTest {
                 ApiVersion produce = response.apiVersion(ApiKeys.PRODUCE.id);
                 assertThat(produce.minVersion()).isZero();
                 assertThat(produce.maxVersion()).isEqualTo((short) 13);
-                assertThat(response.apiVersion(ApiKeys.CONSUMER_GROUP_DESCRIBE.id)).isNull();
-                assertThat(response.apiVersion(ApiKeys.SHARE_FETCH.id)).isNull();
+                assertThat(response.apiVersion(ApiKeys.PUSH_TELEMETRY.id)).isNull();
                 if (version >= 3) {
-                    assertThat(response.data().finalizedFeatures()).singleElement().satisfies(feature -> {
+                    assertThat(response.data().finalizedFeatures()).hasSize(4).anySatisfy(feature -> {
                         assertThat(feature.name()).isEqualTo("transaction.version");
                         assertThat(feature.maxVersionLevel()).isEqualTo((short) 2);
                     });

@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
@@ -69,6 +70,10 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -178,7 +183,39 @@ class RequestPermissionsTest {
                                 .setClientSoftwareVersion("1")),
                 row(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN")),
                 row(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData()),
-                row(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatRequestData().setGroupId(GROUP)),
+                row(
+                        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                        new ConsumerGroupHeartbeatRequestData()
+                                .setGroupId(GROUP)
+                                .setSubscribedTopicNames(List.of(TOPIC)),
+                        "READ GROUP " + GROUP,
+                        "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.SHARE_GROUP_HEARTBEAT,
+                        new ShareGroupHeartbeatRequestData().setGroupId(GROUP).setSubscribedTopicNames(List.of(TOPIC)),
+                        "READ GROUP " + GROUP,
+                        "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                        new StreamsGroupHeartbeatRequestData()
+                                .setGroupId(GROUP)
+                                .setTopology(new StreamsGroupHeartbeatRequestData.Topology()
+                                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                                .setSourceTopics(List.of(TOPIC))))),
+                        "READ GROUP " + GROUP,
+                        "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                        new ConsumerGroupDescribeRequestData().setGroupIds(List.of(GROUP)),
+                        "DESCRIBE GROUP " + GROUP),
+                row(
+                        ApiKeys.SHARE_GROUP_DESCRIBE,
+                        new ShareGroupDescribeRequestData().setGroupIds(List.of(GROUP)),
+                        "DESCRIBE GROUP " + GROUP),
+                row(
+                        ApiKeys.STREAMS_GROUP_DESCRIBE,
+                        new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP)),
+                        "DESCRIBE GROUP " + GROUP),
                 row(ApiKeys.PRODUCE, produce(), "WRITE TOPIC " + TOPIC),
                 row(ApiKeys.FETCH, fetch(), "READ TOPIC " + TOPIC),
                 row(

@@ -1,8 +1,8 @@
 package io.millrace.broker.coordinator;
 
 import io.millrace.broker.log.PartitionLog;
-import io.millrace.broker.log.PartitionProducers;
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.broker.log.PartitionProducers;
 import io.millrace.broker.log.Verification;
 import io.millrace.broker.metadata.LedPartition;
 import java.time.Clock;
@@ -137,6 +137,11 @@ public final class Shard<M extends StateMachine> {
             Journal journal = new Journal(clock.millis(), clockwork.ticks());
             try {
                 return command.apply(machine, journal);
+            } catch (InconsistentStateException inconsistent) {
+                LOG.error("{}: a command failed halfway; reloading the coordinator state from the log", partition(), inconsistent);
+                journal.entries().clear();
+                reload(inconsistent);
+                throw new CoordinatorNotAvailableException(partition() + " was reloaded after a failure");
             } finally {
                 append(journal, durable);
                 clockwork.callBy(machine.nextDeadline());
@@ -251,13 +256,17 @@ public final class Shard<M extends StateMachine> {
         } catch (RuntimeException refused) {
             // The state is ahead of the log now. What the log has is the truth.
             LOG.error("{}: cannot append {} records; reloading the coordinator state from the log", partition(), entries.size(), refused);
-            machine.abandon(new NotCoordinatorException(partition() + " rejected a record: " + refused.getMessage()));
-            try {
-                machine = replay();
-            } catch (RuntimeException unreadable) {
-                fail(new NotCoordinatorException(partition() + " is offline: " + unreadable.getMessage()));
-            }
+            reload(refused);
             throw refused;
+        }
+    }
+
+    private void reload(RuntimeException reason) {
+        machine.abandon(new NotCoordinatorException(partition() + " rejected a record: " + reason.getMessage()));
+        try {
+            machine = replay();
+        } catch (RuntimeException unreadable) {
+            fail(new NotCoordinatorException(partition() + " is offline: " + unreadable.getMessage()));
         }
     }
 

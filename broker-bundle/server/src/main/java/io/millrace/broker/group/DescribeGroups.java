@@ -6,9 +6,9 @@ import io.millrace.broker.request.Handler;
 import io.millrace.broker.request.Operations;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
-import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
@@ -51,12 +51,14 @@ final class DescribeGroups implements Handler {
         Group group = state.group(id);
         DescribedGroup described = new DescribedGroup().setGroupId(id).setProtocolType("").setProtocolData("");
         if (group == null) {
-            if (state.exists(id)) {
+            boolean isOfAnotherType = state.modernGroup(id) != null;
+            if (state.exists(id) && !isOfAnotherType) {
                 return described.setGroupState(GroupState.EMPTY.toString());
             }
             described.setGroupState("Dead");
             return version < 6 ? described
-                    : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("group " + id + " does not exist");
+                    : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(isOfAnotherType ? "Group " + id + " is not a classic group."
+                            : "group " + id + " does not exist");
         }
         boolean settled = group.state() == GroupState.STABLE || group.state() == GroupState.COMPLETING;
         described.setGroupState(group.state().toString()).setProtocolType(group.generation().protocolType() == null ? "" : group.generation().protocolType())

@@ -109,6 +109,11 @@ final class Group {
         return members.isEmpty() ? local : Subscription.of(members.all(), generation.isOfConsumers() ? generation.protocol() : null).and(local);
     }
 
+    /** A protocol that all members speak, even during a rebalance; null without members. */
+    String commonProtocol() {
+        return state == GroupState.PREPARING ? members.elected() : generation.protocol();
+    }
+
     boolean isPending(String memberId) {
         return members.isReserved(memberId);
     }
@@ -217,7 +222,7 @@ final class Group {
         rebalance(now, "static member " + identity.instanceId() + " rejoined as " + identity.id());
     }
 
-    private void rebalance(long now, String why) {
+    void rebalance(long now, String why) {
         if (state != GroupState.PREPARING) {
             LOG.debug("group {} is rebalancing after generation {}: {}", id, generation.number(), why);
             if (state == GroupState.COMPLETING) {

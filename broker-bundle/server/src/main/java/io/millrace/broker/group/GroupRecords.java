@@ -31,7 +31,7 @@ final class GroupRecords {
     record GroupKey(String group) implements Key {
     }
 
-    /** Of a version that is not known here: passed over. */
+    /** Of another type: a record of a consumer, share or streams group, or of a later release. */
     record UnknownKey(short version) implements Key {
     }
 
@@ -90,18 +90,23 @@ final class GroupRecords {
     }
 
     static byte[] group(Group group) {
+        return group(group, group.generation().protocol());
+    }
+
+    /** @param protocol the one whose metadata is stored for each member */
+    static byte[] group(Group group, String protocol) {
         List<Member> members = List.copyOf(group.members());
         String type = group.generation().protocolType() == null ? "" : group.generation().protocolType();
-        int size = 2 + size(type) + 4 + size(group.generation().protocol()) + size(group.generation().leader()) + 8 + 4;
+        int size = 2 + size(type) + 4 + size(protocol) + size(group.generation().leader()) + 8 + 4;
         for (Member member : members) {
             Member.Identity who = member.identity();
             size += size(who.id()) + size(who.instanceId()) + size(who.clientId()) + size(who.clientHost()) + 4 + 4
-                    + 4 + member.metadata(group.generation().protocol()).length + 4 + member.assignment().length;
+                    + 4 + member.metadata(protocol).length + 4 + member.assignment().length;
         }
         ByteBuffer value = ByteBuffer.allocate(size).putShort(VALUE_VERSION);
         putString(value, bytes(type));
         value.putInt(group.generation().number());
-        putString(value, bytes(group.generation().protocol()));
+        putString(value, bytes(protocol));
         putString(value, bytes(group.generation().leader()));
         value.putLong(group.since()).putInt(members.size());
         for (Member member : members) {
@@ -111,7 +116,7 @@ final class GroupRecords {
             putString(value, bytes(who.clientId()));
             putString(value, bytes(who.clientHost()));
             value.putInt(who.rebalanceTimeoutMs()).putInt(who.sessionTimeoutMs());
-            putBytes(value, member.metadata(group.generation().protocol()));
+            putBytes(value, member.metadata(protocol));
             putBytes(value, member.assignment());
         }
         return value.array();

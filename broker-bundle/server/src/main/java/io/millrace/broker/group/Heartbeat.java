@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.broker.group.modern.ModernGroup;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -30,7 +31,10 @@ final class Heartbeat implements Handler {
     public Answer handle(Call call) {
         HeartbeatRequestData request = call.as(HeartbeatRequest.class).data();
         call.check(AclOperation.READ, ResourceType.GROUP, request.groupId());
-        Errors error = groups.shards().of(request.groupId()).run((state, journal) -> state.membership().heartbeat(request, journal));
+        Errors error = groups.shards().of(request.groupId()).run((state, journal) -> {
+            ModernGroup modern = state.modernGroup(request.groupId());
+            return modern != null ? modern.heartbeat(GroupCoordinator.context(call), request, journal) : state.membership().heartbeat(request, journal);
+        });
         return Answer.now(new HeartbeatResponse(new HeartbeatResponseData().setErrorCode(error.code())));
     }
 }

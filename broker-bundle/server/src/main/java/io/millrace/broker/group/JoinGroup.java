@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.coordinator.Shard;
+import io.millrace.broker.group.modern.ModernGroup;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -33,8 +34,12 @@ final class JoinGroup implements Handler {
         JoinGroupRequestData request = call.as(JoinGroupRequest.class).data();
         call.check(AclOperation.READ, ResourceType.GROUP, request.groupId());
         Shard<GroupShard> shard = groups.shards().of(request.groupId());
-        CompletableFuture<JoinGroupResponseData> answer = shard.run((state, journal) -> state.membership().join(request, call.version(),
-                call.header().clientId() == null ? "" : call.header().clientId(), "/" + call.client().getHostAddress(), journal));
+        CompletableFuture<JoinGroupResponseData> answer = shard.run((state, journal) -> {
+            // Membership rejects an invalid session timeout before it looks at the group.
+            ModernGroup modern = state.membership().allowsSessionTimeout(request.sessionTimeoutMs()) ? state.releaseIfEmpty(request.groupId(), journal) : null;
+            return modern != null ? modern.join(GroupCoordinator.context(call), request, journal)
+                    : state.membership().join(request, call.version(), call.clientId(), "/" + call.client().getHostAddress(), journal);
+        });
         return new Answer() {
             @Override
             public AbstractResponse await() throws InterruptedException {

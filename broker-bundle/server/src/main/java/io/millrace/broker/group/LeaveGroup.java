@@ -1,12 +1,14 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.coordinator.Shard;
+import io.millrace.broker.group.modern.ModernGroup;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -39,6 +41,10 @@ final class LeaveGroup implements Handler {
         call.check(AclOperation.READ, ResourceType.GROUP, group);
         Shard<GroupShard> shard = groups.shards().of(group);
         List<MemberResponse> results = shard.run((state, journal) -> {
+            ModernGroup modern = state.modernGroup(group);
+            if (modern != null && modern.isConsumerGroup()) {
+                return modern.leave(GroupCoordinator.context(call), new LeaveGroupRequestData().setGroupId(group).setMembers(request.members()), journal).members();
+            }
             List<MemberResponse> all = new ArrayList<>();
             for (MemberIdentity member : request.members()) {
                 all.add(new MemberResponse().setMemberId(member.memberId()).setGroupInstanceId(member.groupInstanceId())

@@ -5,11 +5,12 @@ import io.millrace.broker.coordinator.Shard;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
-import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
@@ -29,32 +30,34 @@ final class ListGroups implements Handler {
         return ApiKeys.LIST_GROUPS;
     }
 
-    private static final String CLASSIC = "Classic";
-
     @Override
     public Answer handle(Call call) {
         ListGroupsRequestData request = call.as(ListGroupsRequest.class).data();
         ListGroupsResponseData response = new ListGroupsResponseData();
-        if (!request.typesFilter().isEmpty() && request.typesFilter().stream().noneMatch(CLASSIC::equalsIgnoreCase)) {
-            return Answer.now(new ListGroupsResponse(response));
-        }
         boolean maySeeAll = call.may(AclOperation.DESCRIBE, ResourceType.CLUSTER, Caller.CLUSTER);
         for (Shard<GroupShard> shard : groups.shards().all()) {
-            shard.run((state, _) -> {
-                for (String id : state.groupIds()) {
-                    if (!maySeeAll && !call.may(AclOperation.DESCRIBE, ResourceType.GROUP, id)) {
-                        continue;
-                    }
-                    Group group = state.group(id);
-                    String is = (group == null ? GroupState.EMPTY : group.state()).toString();
-                    if (request.statesFilter().isEmpty() || request.statesFilter().stream().anyMatch(is::equalsIgnoreCase)) {
-                        response.groups().add(new ListedGroup().setGroupId(id).setGroupState(is).setGroupType(CLASSIC.toLowerCase(Locale.ROOT))
-                                .setProtocolType(group == null || group.generation().protocolType() == null ? "" : group.generation().protocolType()));
-                    }
+            for (ListedGroup group : shard.run((state, _) -> list(state))) {
+                if ((maySeeAll || call.may(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) && matches(request.statesFilter(), group.groupState())
+                        && matches(request.typesFilter(), group.groupType())) {
+                    response.groups().add(group);
                 }
-                return null;
-            });
+            }
         }
         return Answer.now(new ListGroupsResponse(response));
+    }
+
+    private static List<ListedGroup> list(GroupShard state) {
+        List<ListedGroup> listed = new ArrayList<>();
+        for (String id : state.groupIds()) {
+            Group group = state.group(id);
+            listed.add(new ListedGroup().setGroupId(id).setGroupState((group == null ? GroupState.EMPTY : group.state()).toString()).setGroupType("classic")
+                    .setProtocolType(group == null || group.generation().protocolType() == null ? "" : group.generation().protocolType()));
+        }
+        state.allModernGroups().forEach(group -> listed.add(group.listed()));
+        return listed;
+    }
+
+    private static boolean matches(List<String> filter, String value) {
+        return filter.isEmpty() || filter.stream().anyMatch(wanted -> wanted.strip().equalsIgnoreCase(value));
     }
 }

@@ -3,6 +3,8 @@ package io.millrace.broker.group;
 import io.millrace.broker.coordinator.Alarms;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.coordinator.Journal;
+import io.millrace.broker.group.modern.ClassicGroups;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +21,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The groups of a shard that have, or had, members, and what members ask of them. Changes go to the journal. */
-final class Membership {
+final class Membership implements ClassicGroups {
 
     /** Whom an offset commit comes from. @param generation negative for a client that manages no membership */
     record Committer(String memberId, String instanceId, int generation) {
@@ -89,6 +91,29 @@ final class Membership {
         }
     }
 
+    @Override
+    public byte[] export(String id) {
+        Group group = groups.get(id);
+        return group == null ? null : GroupRecords.group(group, group.commonProtocol());
+    }
+
+    @Override
+    public void upgraded(String id) {
+        // Members that wait for a rebalance join again, and then reach the consumer group.
+        groups.remove(id).abandon(Errors.REBALANCE_IN_PROGRESS.exception());
+    }
+
+    @Override
+    public void downgraded(String id, ByteBuffer value, boolean rebalance, Journal journal) {
+        replay(id, GroupRecords.group(value));
+        Group group = groups.get(id);
+        group.resume(journal.ticks());
+        if (rebalance) {
+            group.rebalance(journal.ticks(), "the last member of the consumer protocol left");
+        }
+        settle(group, journal);
+    }
+
     /** Persists what changed and keeps the clock informed. */
     private void settle(Group group, Journal journal) {
         group.settled(journal.now());
@@ -108,7 +133,7 @@ final class Membership {
     }
 
     void leave(String groupId, Member local, Journal journal) {
-        if (locals.remove(groupId, local)) {
+        if (locals.remove(groupId, local) && groups.containsKey(groupId)) {
             usedLocally(groups.get(groupId), journal);
         }
     }
@@ -134,7 +159,7 @@ final class Membership {
         if (request.groupId().isEmpty()) {
             return Errors.INVALID_GROUP_ID;
         }
-        if (request.sessionTimeoutMs() < settings.minSessionTimeoutMs() || request.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
+        if (!allowsSessionTimeout(request.sessionTimeoutMs())) {
             return Errors.INVALID_SESSION_TIMEOUT;
         }
         Map<String, byte[]> protocols = new LinkedHashMap<>();
@@ -182,6 +207,10 @@ final class Membership {
         }
         settle(group, journal);
         return result;
+    }
+
+    boolean allowsSessionTimeout(int timeoutMs) {
+        return timeoutMs >= settings.minSessionTimeoutMs() && timeoutMs <= settings.maxSessionTimeoutMs();
     }
 
     private static Errors check(Group group, String memberId, String instanceId) {

@@ -6,14 +6,16 @@ import io.millrace.broker.group.Membership.Committer;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
@@ -42,7 +44,7 @@ final class OffsetCommit implements Handler {
         Committer committer = new Committer(request.memberId(), request.groupInstanceId(), request.generationIdOrMemberEpoch());
         Shard<GroupShard> shard = groups.shards().of(request.groupId());
         OffsetCommitResponseData response = shard.run((state, journal) -> {
-            Errors refused = state.membership().admit(request.groupId(), committer, false, journal);
+            Errors refused = groups.admit(state, request.groupId(), committer, call, () -> partitions(call, request), journal);
             OffsetCommitResponseData results = new OffsetCommitResponseData();
             for (OffsetCommitRequestTopic topic : request.topics()) {
                 String name = groups.topicName(call.version() >= 10, topic.topicId(), topic.name());
@@ -63,5 +65,16 @@ final class OffsetCommit implements Handler {
             return results;
         });
         return new DurableAnswer(shard.decided(), new OffsetCommitResponse(response));
+    }
+
+    private List<TopicPartition> partitions(Call call, OffsetCommitRequestData request) {
+        List<TopicPartition> partitions = new ArrayList<>();
+        for (OffsetCommitRequestTopic topic : request.topics()) {
+            String name = groups.topicName(call.version() >= 10, topic.topicId(), topic.name());
+            if (name != null) {
+                topic.partitions().forEach(one -> partitions.add(new TopicPartition(name, one.partitionIndex())));
+            }
+        }
+        return partitions;
     }
 }

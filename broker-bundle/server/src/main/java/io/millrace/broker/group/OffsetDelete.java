@@ -2,17 +2,18 @@ package io.millrace.broker.group;
 
 import io.millrace.broker.coordinator.Journal;
 import io.millrace.broker.coordinator.Shard;
+import io.millrace.broker.group.modern.ModernGroup;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
-import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
-import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
@@ -52,6 +53,11 @@ final class OffsetDelete implements Handler {
         OffsetDeleteResponseData response = new OffsetDeleteResponseData();
         if (!state.exists(request.groupId())) {
             return response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
+        }
+        ModernGroup modern = state.modernGroup(request.groupId());
+        Errors refused = modern == null ? Errors.NONE : modern.checkOffsetDeletion();
+        if (refused != Errors.NONE) {
+            return response.setErrorCode(refused.code());
         }
         Group group = state.group(request.groupId());
         if (group != null && !group.isUnused() && !group.generation().isOfConsumers()) {

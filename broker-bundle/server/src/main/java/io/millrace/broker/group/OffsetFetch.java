@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.coordinator.Shard;
+import io.millrace.broker.group.modern.ModernGroup;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -12,12 +13,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
@@ -67,6 +68,11 @@ final class OffsetFetch implements Handler {
 
     private OffsetFetchResponseGroup fetch(GroupShard state, Call call, OffsetFetchRequestGroup asked, boolean requireStable) {
         OffsetFetchResponseGroup result = new OffsetFetchResponseGroup().setGroupId(asked.groupId());
+        ModernGroup modern = state.modernGroup(asked.groupId());
+        Errors refused = modern == null ? Errors.NONE : modern.checkFetch(asked.memberId(), asked.memberEpoch());
+        if (refused != Errors.NONE) {
+            return result.setErrorCode(refused.code());
+        }
         Map<TopicPartition, CommittedOffset> offsets = state.offsets().of(asked.groupId());
         if (asked.topics() == null) {
             Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();

@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.coordinator.Shard;
+import io.millrace.broker.group.modern.ModernGroup;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -38,7 +39,10 @@ final class SyncGroup implements Handler {
             throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception("SyncGroup version 5 and later require the protocol type and name");
         }
         Shard<GroupShard> shard = groups.shards().of(request.groupId());
-        CompletableFuture<SyncGroupResponseData> answer = shard.run((state, journal) -> state.membership().sync(request, journal));
+        CompletableFuture<SyncGroupResponseData> answer = shard.run((state, journal) -> {
+            ModernGroup modern = state.modernGroup(request.groupId());
+            return modern != null ? modern.sync(GroupCoordinator.context(call), request, journal) : state.membership().sync(request, journal);
+        });
         return new Answer() {
             @Override
             public AbstractResponse await() throws InterruptedException {

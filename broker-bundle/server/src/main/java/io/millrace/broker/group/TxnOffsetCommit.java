@@ -8,20 +8,20 @@ import io.millrace.broker.log.Verification;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
+import io.millrace.broker.transaction.TransactionGate;
 import io.millrace.broker.transaction.TransactionGate.Client;
 import io.millrace.broker.transaction.TransactionGate.Entry;
-import io.millrace.broker.transaction.TransactionGate;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
-import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
@@ -64,7 +64,11 @@ final class TxnOffsetCommit implements Handler {
         Committer committer = new Committer(request.memberId(), request.groupInstanceId(), request.generationIdOrMemberEpoch());
         TxnOffsetCommitResponseData response = shard.decide((state, journal) -> {
             Errors refused = shard.isVerified(request.producerId(), request.producerEpoch(), verification)
-                    ? state.membership().admit(request.groupId(), committer, true, journal) : Errors.INVALID_TXN_STATE;
+                    ? groups.admit(state, request.groupId(), committer, call, () -> partitions(call, request), journal) : Errors.INVALID_TXN_STATE;
+            if (refused == Errors.STALE_MEMBER_EPOCH && call.version() < FIRST_WITH_TOPIC_IDS) {
+                // Producers of earlier versions do not know that error.
+                refused = Errors.ILLEGAL_GENERATION;
+            }
             TxnOffsetCommitResponseData results = new TxnOffsetCommitResponseData();
             for (TxnOffsetCommitRequestTopic topic : request.topics()) {
                 String name = groups.topicName(call.version() >= FIRST_WITH_TOPIC_IDS, topic.topicId(), topic.name());
@@ -85,6 +89,17 @@ final class TxnOffsetCommit implements Handler {
         decided.add(shard.decided());
         decided.forEach(Decided::request);
         return new DurableAnswer(decided, new TxnOffsetCommitResponse(response));
+    }
+
+    private List<TopicPartition> partitions(Call call, TxnOffsetCommitRequestData request) {
+        List<TopicPartition> partitions = new ArrayList<>();
+        for (TxnOffsetCommitRequestTopic topic : request.topics()) {
+            String name = groups.topicName(call.version() >= FIRST_WITH_TOPIC_IDS, topic.topicId(), topic.name());
+            if (name != null) {
+                topic.partitions().forEach(one -> partitions.add(new TopicPartition(name, one.partitionIndex())));
+            }
+        }
+        return partitions;
     }
 
     private boolean mayRead(Call call, TxnOffsetCommitRequestTopic topic) {

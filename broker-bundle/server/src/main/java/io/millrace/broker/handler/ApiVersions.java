@@ -1,9 +1,11 @@
 package io.millrace.broker.handler;
 
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -24,13 +26,16 @@ final class ApiVersions implements Handler {
     private static final String TRANSACTION_VERSION = "transaction.version";
     private static final short TRANSACTIONS_V2 = 2;
 
+    /** Kafka's levels for consumer groups, share groups with dead-letter topics, and streams groups. */
+    private static final Map<String, Short> GROUP_FEATURES = Map.of("group.version", (short) 1, "share.version", (short) 2, "streams.version", (short) 1);
+
     private final String clusterId;
     private final int nodeId;
-    private final Supplier<Short> metadataVersion;
+    private final Supplier<ClusterImage> images;
     private volatile List<Handler> served = List.of();
 
-    ApiVersions(String clusterId, int nodeId, Supplier<Short> metadataVersion) {
-        this.metadataVersion = metadataVersion;
+    ApiVersions(String clusterId, int nodeId, Supplier<ClusterImage> images) {
+        this.images = images;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
     }
@@ -60,13 +65,20 @@ final class ApiVersions implements Handler {
         for (Handler handler : served) {
             versions.add(new ApiVersion().setApiKey(handler.api().id).setMinVersion(advertisedMin(handler)).setMaxVersion(handler.maxVersion()));
         }
-        short level = metadataVersion.get();
+        ClusterImage image = images.get();
+        short level = image.nodes().metadataVersion();
+        Map<String, SupportedVersionRange> supported = new HashMap<>(Map.of(TRANSACTION_VERSION, new SupportedVersionRange((short) 0, TRANSACTIONS_V2),
+                MetadataVersion.FEATURE, new SupportedVersionRange(MetadataVersion.INITIAL, MetadataVersion.LATEST)));
+        GROUP_FEATURES.forEach((feature, max) -> supported.put(feature, new SupportedVersionRange((short) 0, max)));
+        Map<String, Short> finalized = new HashMap<>(Map.of(TRANSACTION_VERSION, TRANSACTIONS_V2, MetadataVersion.FEATURE, level));
+        if (MetadataVersion.usable(image) >= MetadataVersion.BALANCING_AND_GROUPS) {
+            finalized.putAll(GROUP_FEATURES);
+        }
         return Answer.now(new ApiVersionsResponse.Builder()
                 .setApiVersions(versions)
-                .setSupportedFeatures(Features.supportedFeatures(Map.of(TRANSACTION_VERSION, new SupportedVersionRange((short) 0, TRANSACTIONS_V2),
-                        MetadataVersion.FEATURE, new SupportedVersionRange(MetadataVersion.INITIAL, MetadataVersion.LATEST))))
+                .setSupportedFeatures(Features.supportedFeatures(supported))
                 // The builder leaves out a level of 0.
-                .setFinalizedFeatures(Map.of(TRANSACTION_VERSION, TRANSACTIONS_V2, MetadataVersion.FEATURE, level))
+                .setFinalizedFeatures(finalized)
                 .setFinalizedFeaturesEpoch(level)
                 // Older clients take a range that begins with 0 for damaged.
                 .setAlterFeatureLevel0(call.version() < 4)

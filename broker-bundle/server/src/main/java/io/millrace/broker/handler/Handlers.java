@@ -4,7 +4,10 @@ import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.delegation.DelegationTokens;
 import io.millrace.broker.fetch.Fetch;
+import io.millrace.broker.group.StreamsGroupHeartbeat;
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metrics.BrokerMetrics;
 import io.millrace.broker.quota.QuotaWindows;
 import io.millrace.broker.request.Answer;
@@ -25,8 +28,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
@@ -40,10 +44,12 @@ public final class Handlers implements ServedVersions {
     /** Their clients know no errors of disks and of partitions' leaders, and would end with one. */
     private static final Set<ApiKeys> OF_COORDINATORS = EnumSet.of(ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.HEARTBEAT, ApiKeys.LEAVE_GROUP,
             ApiKeys.OFFSET_COMMIT, ApiKeys.OFFSET_FETCH, ApiKeys.TXN_OFFSET_COMMIT, ApiKeys.ADD_PARTITIONS_TO_TXN, ApiKeys.ADD_OFFSETS_TO_TXN, ApiKeys.END_TXN,
-            ApiKeys.INIT_PRODUCER_ID);
+            ApiKeys.INIT_PRODUCER_ID, ApiKeys.CONSUMER_GROUP_HEARTBEAT, ApiKeys.CONSUMER_GROUP_DESCRIBE, ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_DESCRIBE, ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.STREAMS_GROUP_DESCRIBE);
 
     private final Handler[] byKey;
     private final BrokerMetrics metrics;
+    private final Supplier<ClusterImage> images;
 
     /**
      * The whole table of a broker.
@@ -82,7 +88,6 @@ public final class Handlers implements ServedVersions {
                 new IncrementalAlterConfigs(metadata, loggers),
                 new ListConfigResources(metadata),
                 new ElectLeaders(metadata),
-                new ConsumerGroupHeartbeat(),
                 new SaslHandshake(),
                 new SaslAuthenticate(),
                 new CreateDelegationToken(metadata, tokens, clock),
@@ -101,10 +106,11 @@ public final class Handlers implements ServedVersions {
                 new AlterReplicaLogDirs(metadata),
                 new AlterPartitionReassignments(metadata),
                 new ListPartitionReassignments(metadata)));
-        return new Handlers(metadata.clusterId(), metadata.self().id(), () -> metadata.image().nodes().metadataVersion(), handlers, metrics);
+        return new Handlers(metadata.clusterId(), metadata.self().id(), metadata::image, handlers, metrics);
     }
 
-    Handlers(String clusterId, int nodeId, Supplier<Short> metadataVersion, List<Handler> handlers, BrokerMetrics metrics) {
+    Handlers(String clusterId, int nodeId, Supplier<ClusterImage> images, List<Handler> handlers, BrokerMetrics metrics) {
+        this.images = images;
         this.metrics = metrics;
         Handler[] table = new Handler[ApiKeys.values().length];
         for (Handler handler : handlers) {
@@ -113,8 +119,11 @@ public final class Handlers implements ServedVersions {
             }
             table[handler.api().id] = handler;
         }
+        if (table[ApiKeys.STREAMS_GROUP_HEARTBEAT.id] instanceof StreamsGroupHeartbeat streams) {
+            streams.createTopicsWith(table[ApiKeys.CREATE_TOPICS.id]);
+        }
         // Answers of itself what is in the table, itself included.
-        ApiVersions versions = new ApiVersions(clusterId, nodeId, metadataVersion);
+        ApiVersions versions = new ApiVersions(clusterId, nodeId, images);
         table[versions.api().id] = versions;
         versions.advertise(Arrays.stream(table).filter(Objects::nonNull).toList());
         this.byKey = table;
@@ -136,7 +145,12 @@ public final class Handlers implements ServedVersions {
     /** Never fails: what the handler throws becomes the request's error response, when the answer is awaited. */
     public Answer handle(Call call) {
         try {
-            return byKey[call.header().apiKey().id].handle(call);
+            Handler handler = byKey[call.header().apiKey().id];
+            short required = handler.minMetadataVersion();
+            if (required > MetadataVersion.INITIAL && required > MetadataVersion.usable(images.get())) {
+                throw new UnsupportedVersionException(handler.api().name + " requires metadata version " + required + "; upgrade all nodes first");
+            }
+            return handler.handle(call);
         } catch (RuntimeException failure) {
             return () -> {
                 throw failure;

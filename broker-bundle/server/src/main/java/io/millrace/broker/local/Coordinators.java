@@ -5,9 +5,9 @@ import io.millrace.api.metrics.Meters;
 import io.millrace.broker.coordinator.Clockwork;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.group.GroupCoordinator;
+import io.millrace.broker.group.modern.GroupEnvironment;
 import io.millrace.broker.handler.FindCoordinator;
 import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.request.Brokers;
 import io.millrace.broker.request.Handler;
 import io.millrace.broker.transaction.TransactionCoordinator;
@@ -16,10 +16,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /** The coordinators of groups and transactions of this node. Close them before the logs. */
 public final class Coordinators implements AutoCloseable {
@@ -42,10 +39,9 @@ public final class Coordinators implements AutoCloseable {
 
     /** Returns at once: internal topics are created and read in the background, and requests that need them wait. */
     public static Coordinators start(ClusterMetadata metadata, Brokers brokers, Clock clock, CoordinatorSettings settings) {
-        Function<Uuid, Optional<String>> topicNames = id -> metadata.image().topic(id).map(TopicImage::name);
         Clockwork clockwork = new Clockwork();
         clockwork.start();
-        GroupCoordinator groups = GroupCoordinator.start(metadata, topicNames, clock, clockwork, settings);
+        GroupCoordinator groups = GroupCoordinator.start(metadata, new GroupEnvironment(metadata::image, metadata.settings()), clock, clockwork, settings);
         TransactionCoordinator transactions = TransactionCoordinator.start(metadata, groups.shards(), brokers, clock, clockwork, settings);
         return new Coordinators(metadata, clockwork, groups, transactions);
     }

@@ -136,6 +136,8 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
             List<MetadataRecord> records = new ArrayList<>(alone.toRecords());
             records.add(node);
             records.add(new MetadataRecord.NodeFenced(node.id(), false));
+            // What the single node has served must not be refused until the controller raises the version.
+            records.addAll(MetadataVersion.upgrade(alone.with(node)));
             for (TopicImage topic : alone.topics()) {
                 for (int index = 0; index < topic.partitions(); index++) {
                     records.add(new MetadataRecord.PartitionSet(topic.id(), index, partition(topic, index)));

@@ -36,6 +36,11 @@ public final class MetadataVersion {
         return features.getOrDefault(FEATURE, INITIAL);
     }
 
+    /** Returns the version whose features may be used: that of the cluster, or the latest on a single node. */
+    public static short usable(ClusterImage image) {
+        return image.nodes().isEmpty() ? LATEST : image.nodes().metadataVersion();
+    }
+
     /** @throws InvalidConfigurationException if a node of the cluster may not know one of the topic settings */
     static void checkTopicConfig(ClusterImage image, Map<String, String> config) {
         short version = image.nodes().metadataVersion();

@@ -15,6 +15,11 @@ public interface Handler {
         return api().latestVersion(false);
     }
 
+    /** Below this metadata version the request is answered with UNSUPPORTED_VERSION. A single node is at the latest. */
+    default short minMetadataVersion() {
+        return 0;
+    }
+
     /**
      * Does what must be done in the order of the connection's requests (for Produce: validate and append) and returns the rest as an answer
      * to wait for. An {@link org.apache.kafka.common.errors.ApiException} or any other exception becomes the request's error response.

@@ -36,7 +36,7 @@ class OffsetExpiryTest {
     private static final long SET = 1_700_000_000_000L;
 
     private final List<Journal.Entry> log = new ArrayList<>();
-    private GroupShard shard = new GroupShard(CoordinatorSettings.standard(), () -> "id", new LocalMembers());
+    private GroupShard shard = new GroupShard(CoordinatorSettings.standard(), () -> "id", new LocalMembers(), Environments.EMPTY);
     private final Member local = LocalMembers.reading(new Member.Identity("job-1", null, "job", "/127.0.0.1", 0, 0), Map.of("orders", 1));
     private long now = 1_000_000;
     private String member;
@@ -108,7 +108,7 @@ class OffsetExpiryTest {
 
     @Test
     void theRetentionIsTheConfiguredOne() {
-        shard = new GroupShard(CoordinatorSettings.of(Map.of("offsets.retention.minutes", "60")), () -> "id", new LocalMembers());
+        shard = new GroupShard(CoordinatorSettings.of(Map.of("offsets.retention.minutes", "60")), () -> "id", new LocalMembers(), Environments.EMPTY);
         load();
         commit(ORDERS);
         pass(3_600_000 - 1);
@@ -119,7 +119,7 @@ class OffsetExpiryTest {
 
     @Test
     void theFirstRebalanceWaitsForTheConfiguredDelay() {
-        shard = new GroupShard(CoordinatorSettings.of(Map.of("group.initial.rebalance.delay.ms", "7000")), () -> "id", new LocalMembers());
+        shard = new GroupShard(CoordinatorSettings.of(Map.of("group.initial.rebalance.delay.ms", "7000")), () -> "id", new LocalMembers(), Environments.EMPTY);
         load();
         JoinGroupRequestData request = new JoinGroupRequestData().setGroupId(GROUP).setSessionTimeoutMs(SESSION).setRebalanceTimeoutMs(SESSION)
                 .setProtocolType("consumer");
@@ -231,7 +231,7 @@ class OffsetExpiryTest {
     }
 
     private void replay() {
-        shard = new GroupShard(CoordinatorSettings.standard(), () -> "other", new LocalMembers());
+        shard = new GroupShard(CoordinatorSettings.standard(), () -> "other", new LocalMembers(), Environments.EMPTY);
         log.forEach(entry -> shard.replay(entry.producerId(), entry.producerEpoch(), ByteBuffer.wrap(entry.key()),
                 entry.value() == null ? null : ByteBuffer.wrap(entry.value())));
     }

@@ -28,7 +28,7 @@ class StaticMembersTest {
     private static final String GROUP = "g";
     private static final short NEWEST = 9;
 
-    private final GroupShard shard = new GroupShard(CoordinatorSettings.standard(), new Ids()::next, new LocalMembers());
+    private final GroupShard shard = new GroupShard(CoordinatorSettings.standard(), new Ids()::next, new LocalMembers(), Environments.EMPTY);
     private final Map<String, String> ids = new LinkedHashMap<>();
     private long now = 1_000_000;
     private int said;

@@ -2,6 +2,7 @@ package io.millrace.broker.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metrics.BrokerMetrics;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Endpoint;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class HandlersTest {
 
-    private final Handlers handlers = new Handlers("cluster", 1, () -> (short) 0, List.of(), new BrokerMetrics());
+    private final Handlers handlers = new Handlers("cluster", 1, () -> ClusterImage.EMPTY, List.of(), new BrokerMetrics());
 
     private Errors toldOfABrokenDisk(ApiKeys api, ApiMessage message) {
         short version = api.latestVersion();

@@ -1,5 +1,6 @@
 package io.millrace.broker.handler;
 
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metrics.BrokerMetrics;
 import io.millrace.broker.request.Handler;
 import java.util.List;
@@ -11,6 +12,6 @@ public final class OwnHandlers {
     }
 
     public static Handlers of(Handler... handlers) {
-        return new Handlers("cluster", 1, () -> (short) 0, List.of(handlers), new BrokerMetrics());
+        return new Handlers("cluster", 1, () -> ClusterImage.EMPTY, List.of(handlers), new BrokerMetrics());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.broker.coordinator.Clockwork;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.coordinator.MovingPartitions;
+import io.millrace.broker.group.Environments;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -56,7 +56,7 @@ class CoordinatorMoveTest {
         store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC());
         partitions = new MovingPartitions(store);
         CoordinatorSettings settings = CoordinatorSettings.standard();
-        groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
+        groups = GroupCoordinator.start(partitions, Environments.EMPTY, Clock.systemUTC(), clockwork, settings);
         transactions = TransactionCoordinator.start(
                 partitions, groups.shards(), (_, _) -> writeMarker(), Clock.systemUTC(), clockwork, settings);
         producer = transactions.init(ID, 60_000, Producer.NONE).producer();

@@ -6,6 +6,7 @@ import io.millrace.broker.coordinator.Clockwork;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.coordinator.LocalLeaderPartitions;
 import io.millrace.broker.coordinator.Shards;
+import io.millrace.broker.group.Environments;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Timeout;
@@ -47,7 +47,7 @@ class JoinDurabilityTest {
             partitions.ensureInternal(ORDERS.topic(), 1, Map.of());
             CoordinatorSettings settings = CoordinatorSettings.standard();
             try (GroupCoordinator groups = GroupCoordinator.start(
-                            partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
+                            partitions, Environments.EMPTY, Clock.systemUTC(), clockwork, settings);
                     TransactionCoordinator transactions = TransactionCoordinator.start(
                             partitions, groups.shards(), Brokers.NONE, Clock.systemUTC(), clockwork, settings)) {
                 Producer producer = transactions.init(ID, 60_000, Producer.NONE).producer();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.broker.coordinator.Clockwork;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.coordinator.MovingPartitions;
+import io.millrace.broker.group.Environments;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -59,7 +59,7 @@ class RejectedMarkersTest {
         store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC());
         partitions = new MovingPartitions(store);
         CoordinatorSettings settings = CoordinatorSettings.of(Map.of("transaction.state.log.num.partitions", "1"));
-        groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
+        groups = GroupCoordinator.start(partitions, Environments.EMPTY, Clock.systemUTC(), clockwork, settings);
         transactions = TransactionCoordinator.start(
                 partitions,
                 groups.shards(),

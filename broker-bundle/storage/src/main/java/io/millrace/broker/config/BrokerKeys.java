@@ -75,7 +75,7 @@ public final class BrokerKeys {
             String[] parts = declared.getProperty(name).split("\\|", 3);
             ConfigKey property = TopicKeys.ofNodeKey(name);
             Type type = property != null ? property.type() : type(parts[0].strip());
-            Allowed allowed = property != null ? property.allowed() : BOUNDS.getOrDefault(name, Allowed.any());
+            Allowed allowed = property != null ? property.allowed() : BOUNDS.getOrDefault(name, GroupNodeKeys.allowed(name));
             String usual = parts[1].strip();
             // Of the others, an empty text is a value, too.
             boolean isNothing = usual.isEmpty() && (type == Type.INT || type == Type.LONG || type == Type.DOUBLE || type == Type.PASSWORD || parts[0].strip().equals("path"));

@@ -57,6 +57,11 @@ public final class NodeSettings {
         } catch (InvalidConfigurationException refused) {
             throw new IllegalStateException("topic defaults: " + refused.getMessage());
         }
+        try {
+            GroupNodeKeys.checkTogether(settings);
+        } catch (InvalidConfigurationException refused) {
+            throw new IllegalStateException(refused.getMessage() + "; correct it in millrace.properties");
+        }
         if (checked.containsKey(MIN_ISR)) {
             LOG.warn("{}={} has no effect in a node's configuration file, because all nodes must agree on it; set it on topics, or for the cluster with:"
                     + " kafka-configs --alter --entity-type brokers --entity-default --add-config {}={}", MIN_ISR, checked.get(MIN_ISR), MIN_ISR,

@@ -3,6 +3,7 @@ package io.millrace.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.config.KafkaFacts;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Properties;
@@ -30,6 +31,9 @@ class KafkaKeysTest {
             "sasl.oauthbearer.jwks.endpoint.url", "empty means none",
             "sasl.oauthbearer.expected.issuer", "empty means none",
             "log.dirs", "a folder in the data folder");
+    /** Keys whose default is lower than Kafka's, so that groups rebalance sooner. */
+    private static final String FASTER_REBALANCES = "group\\.(consumer|share|streams)\\."
+            + "((min\\.)?heartbeat\\.interval|min\\.session\\.timeout|assignment\\.interval|initial\\.rebalance\\.delay)\\.ms";
 
     @Test
     void everyPropertyOfKafkasTopicsIsOursWithItsTypeAndDefault() {
@@ -75,7 +79,7 @@ class KafkaKeysTest {
             String[] theirs = kafka.get(ours.name());
             if (theirs != null) {
                 assertThat(ours.type().name()).as(ours.name()).isEqualTo(theirs[1]);
-                if (!OTHER_DEFAULT.containsKey(ours.name()) && !theirs[2].equals("NO_DEFAULT")) {
+                if (!OTHER_DEFAULT.containsKey(ours.name()) && !ours.name().matches(FASTER_REBALANCES) && !theirs[2].equals("NO_DEFAULT")) {
                     assertThat(String.valueOf(ours.defaultValue())).as(ours.name()).isEqualTo(theirs[2]);
                 }
             }

@@ -1,0 +1,62 @@
+package io.millrace.broker.group.modern;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
+
+/** Answers the one question that Kafka's coordinator asks: whether a subscriber may describe a matching topic. */
+final class RegexAuthorizer implements Authorizer {
+
+    @Override
+    public List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
+        return actions.stream()
+                .map(action -> context instanceof RequestContext request
+                                && action.operation() == AclOperation.DESCRIBE
+                                && action.resourcePattern().resourceType() == ResourceType.TOPIC
+                                && request.mayDescribe()
+                                        .test(action.resourcePattern().name())
+                        ? AuthorizationResult.ALLOWED
+                        : AuthorizationResult.DENIED)
+                .toList();
+    }
+
+    @Override
+    public Map<Endpoint, CompletionStage<Void>> start(AuthorizerServerInfo server) {
+        return Map.of();
+    }
+
+    @Override
+    public List<CompletionStage<AclCreateResult>> createAcls(
+            AuthorizableRequestContext context, List<AclBinding> acls) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<CompletionStage<AclDeleteResult>> deleteAcls(
+            AuthorizableRequestContext context, List<AclBindingFilter> filters) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Iterable<AclBinding> acls(AclBindingFilter filter) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void configure(Map<String, ?> settings) {}
+
+    @Override
+    public void close() {}
+}
