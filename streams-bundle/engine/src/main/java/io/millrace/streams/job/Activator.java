@@ -10,6 +10,8 @@ import io.millrace.api.job.ProgramHost;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginHost;
+import io.millrace.streams.flow.BuiltInJobs;
+import io.millrace.streams.flow.FlowHost;
 import io.millrace.streams.local.LocalCheckpoints;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,7 @@ public final class Activator implements BundleActivator {
     private Jobs jobs;
     private Thread checkpointCleanup;
     private ServiceTracker<Broker, ClusterWatcher> brokers;
+    private ServiceTracker<FlowHost, FlowHost> builtIn;
 
     @Override
     public void start(BundleContext context) {
@@ -75,6 +78,22 @@ public final class Activator implements BundleActivator {
             }
         };
         brokers.open();
+        builtIn = new ServiceTracker<>(context, FlowHost.class, null) {
+            @Override
+            public FlowHost addingService(ServiceReference<FlowHost> reference) {
+                FlowHost arrived = context.getService(reference);
+                jobs.hostArrived(arrived);
+                return arrived;
+            }
+
+            @Override
+            public void removedService(ServiceReference<FlowHost> reference, FlowHost left) {
+                jobs.hostLeft(left);
+                context.ungetService(reference);
+            }
+        };
+        builtIn.open();
+        context.registerService(BuiltInJobs.class, made, null);
         context.registerService(PluginHost.class, jobs, null);
         context.registerService(MeterSource.class, new JobMeters(jobs), null);
         context.registerService(HttpResource.class, new ClusterJobsResource(new JobsResource(jobs, made, files.given()),
@@ -94,6 +113,7 @@ public final class Activator implements BundleActivator {
     @Override
     public void stop(BundleContext context) {
         brokers.close();
+        builtIn.close();
         checkpointCleanup.interrupt();
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.streams.flow.FlowHost;
 import io.millrace.streams.flow.MainSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,6 +97,11 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
             throw new IllegalArgumentException(from + ": the field \"" + member + "\" is missing or not a string");
         }
         return value.textValue();
+    }
+
+    /** Whether a {@link FlowHost} defines it. */
+    boolean isBuiltIn() {
+        return main.isEmpty() && job.startsWith(FlowHost.PREFIX);
     }
 
     /** The fields that only a job with a {@code main} method has. */

@@ -9,6 +9,7 @@ import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginHost;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
+import io.millrace.streams.flow.FlowHost;
 import io.millrace.streams.flow.MainSpec;
 import io.millrace.streams.job.ShardPlacement.Mode;
 import io.millrace.streams.local.LocalCheckpoints;
@@ -42,6 +43,7 @@ final class Jobs implements PluginHost, HealthCheck {
     /** All plugins, including those without jobs. */
     private final Set<Plugin> installed = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<ProgramHost> hosts;
+    private final Map<String, FlowHost> builtIn = new HashMap<>();
     private final ApplicationIds applicationIds = new ApplicationIds();
     /** Null as long as there is no broker, as the placement is. */
     private RunFactory maker;
@@ -96,6 +98,18 @@ final class Jobs implements PluginHost, HealthCheck {
         }
     }
 
+    synchronized void hostArrived(FlowHost host) {
+        builtIn.put(host.kind(), host);
+        jobs.values().forEach(this::startIfPossible);
+    }
+
+    synchronized void hostLeft(FlowHost host) {
+        builtIn.remove(host.kind());
+        List<Job> its = jobs.values().stream().filter(job -> job.spec().job().equals(host.kind())).toList();
+        endSoon(its);
+        its.forEach(job -> halt(job, "waits for " + host.kind()));
+    }
+
     /** @throws IllegalStateException if there is one of that name */
     synchronized void add(JobSpec spec, boolean fromFile) {
         if (jobs.containsKey(spec.name())) {
@@ -145,6 +159,10 @@ final class Jobs implements PluginHost, HealthCheck {
             job.idle(JobState.ELSEWHERE, placement.idleReason());
             return;
         }
+        if (job.spec().isBuiltIn()) {
+            startBuiltIn(job);
+            return;
+        }
         Optional<String> named = job.spec().main().map(MainSpec::plugin);
         Plugin plugin = named.isEmpty() ? provider(job.spec().job())
                 : installed.stream().filter(one -> one.name().equals(named.get()) && version.test(one)).findFirst().orElse(null);
@@ -159,6 +177,24 @@ final class Jobs implements PluginHost, HealthCheck {
             job.runs(run, plugin);
         } catch (PluginException e) {
             LOG.error("{}", e.getMessage(), e);
+            job.idle(JobState.FAILED, e.getMessage());
+        }
+    }
+
+    private void startBuiltIn(Job job) {
+        FlowHost host = builtIn.get(job.spec().job());
+        if (host == null) {
+            job.idle(JobState.WAITING, "waits for " + job.spec().job());
+            return;
+        }
+        job.idle(JobState.STARTING, "");
+        try {
+            Definition definition = new Definition.Hosted(host.define(job.spec().name(), job.spec().config()));
+            Run run = maker.create(job, host.getClass().getClassLoader(), definition, part);
+            run.start();
+            job.runs(run, null);
+        } catch (IllegalArgumentException e) {
+            LOG.error("job {} cannot be defined: {}", job.spec().name(), e.getMessage(), e);
             job.idle(JobState.FAILED, e.getMessage());
         }
     }

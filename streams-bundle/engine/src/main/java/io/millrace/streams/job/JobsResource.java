@@ -105,6 +105,9 @@ final class JobsResource {
         } catch (IllegalArgumentException e) {
             throw new HttpError(400, e.getMessage());
         }
+        if (spec.isBuiltIn()) {
+            throw new HttpError(400, "a job of the kind " + spec.job() + " is created by a SQL statement");
+        }
         if (mainJob == null && spec.main().isPresent()) {
             throw new HttpError(400, "a job that runs main() is created with POST /jobs/" + spec.name() + "/run");
         }
@@ -130,6 +133,9 @@ final class JobsResource {
     private HttpAnswer delete(String name) throws IOException {
         if (job(name).isFromFile()) {
             throw new HttpError(409, "job " + name + " is defined by a file in " + given + "; remove the file and restart the node");
+        }
+        if (job(name).spec().isBuiltIn()) {
+            throw new HttpError(409, "job " + name + " belongs to a SQL object; remove it with DROP MATERIALIZED VIEW or DROP SINK");
         }
         made.delete(name);
         return HttpAnswer.empty(204);

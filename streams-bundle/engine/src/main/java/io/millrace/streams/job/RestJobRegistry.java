@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.http.HttpError;
+import io.millrace.streams.flow.BuiltInJobs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -17,13 +18,16 @@ import org.slf4j.LoggerFactory;
  * are also replicated to all nodes through the cluster metadata. A job defined in the node's own {@code etc} directory
  * takes precedence over a replicated job of the same name. Thread-safe.
  */
-final class RestJobRegistry {
+final class RestJobRegistry implements BuiltInJobs {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestJobRegistry.class);
     private static final String KIND = "job";
 
-    /** The kind of metadata value, by node id, with which a node says that it can run a job with a main method. */
+    /** The kind of metadata value, by node id, with which a node says which kinds of job it can run. */
     private static final String MAIN_SUPPORT = "job-main-support";
+
+    private static final byte MAIN_LEVEL = 1;
+    private static final byte BUILT_IN_LEVEL = 2;
 
     private final Jobs jobs;
     private final JobFiles files;
@@ -57,7 +61,10 @@ final class RestJobRegistry {
             return false;
         }
         if (spec.main().isPresent()) {
-            requireMainSupport();
+            requireSupport(MAIN_LEVEL, "a job with a main()");
+        }
+        if (spec.isBuiltIn()) {
+            requireSupport(BUILT_IN_LEVEL, "a job of the kind " + spec.job());
         }
         jobs.add(spec, false);
         try {
@@ -72,24 +79,34 @@ final class RestJobRegistry {
     }
 
     /** A node of an earlier release would skip the job, and with it the shards that are assigned to that node. */
-    private void requireMainSupport() {
+    private void requireSupport(byte level, String what) {
         if (cluster != null && cluster.isShared()) {
             List<Integer> earlier = cluster.nodes().stream()
                     .filter(ClusterNode::live)
                     .map(ClusterNode::id)
-                    .filter(id -> id != nodeId.getAsInt()
-                            && !cluster.values(MAIN_SUPPORT).containsKey(id.toString()))
+                    .filter(id -> id != nodeId.getAsInt() && supportLevel(id) < level)
                     .toList();
             if (!earlier.isEmpty()) {
                 throw new HttpError(
                         503,
-                        "the nodes " + earlier
-                                + " cannot run a job with a main() yet; upgrade them, or wait until they have started");
+                        "the nodes " + earlier + " cannot run " + what
+                                + " yet; upgrade them, or wait until they have started");
             }
         }
     }
 
-    synchronized void delete(String name) throws IOException {
+    private int supportLevel(int node) {
+        byte[] value = cluster.values(MAIN_SUPPORT).get(Integer.toString(node));
+        return value == null ? 0 : value[0];
+    }
+
+    @Override
+    public boolean create(String name, String kind, Map<String, String> config) throws IOException {
+        return create(new JobSpec(name, kind, config));
+    }
+
+    @Override
+    public synchronized void delete(String name) throws IOException {
         publish(name, null);
         files.delete(name);
         jobs.remove(name);
@@ -107,8 +124,8 @@ final class RestJobRegistry {
             return;
         }
         int node = nodeId.getAsInt();
-        if (node >= 0 && !cluster.values(MAIN_SUPPORT).containsKey(Integer.toString(node))) {
-            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {1});
+        if (node >= 0 && supportLevel(node) < BUILT_IN_LEVEL) {
+            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {BUILT_IN_LEVEL});
         }
         if (!files.areShared()) {
             Map<String, JobSpec> clusterJobs = clusterJobs();
