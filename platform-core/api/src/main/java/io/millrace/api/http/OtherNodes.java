@@ -2,6 +2,7 @@ package io.millrace.api.http;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** Scatter-gather requests to the REST APIs of the cluster's other nodes. An OSGi service. Thread-safe. */
 public interface OtherNodes {
@@ -24,4 +25,15 @@ public interface OtherNodes {
      */
     Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration timeout)
             throws InterruptedException;
+
+    /**
+     * Sends a request of the platform itself to the leader of a role.
+     *
+     * @param call its path must need no encoding, and a body needs the header {@code content-length}
+     * @return empty if this node must handle the request
+     * @throws HttpError if the role has no leader that responds
+     */
+    default Optional<HttpAnswer> askLeader(String duty, HttpCall call) throws InterruptedException {
+        return Optional.empty();
+    }
 }

@@ -1,15 +1,19 @@
 package io.millrace.kernel.http;
 
+import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.OtherNodes;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,5 +53,13 @@ public record ScatterGather(PeerNodes peers) implements OtherNodes {
             thread.join();
         }
         return responses;
+    }
+
+    @Override
+    public Optional<HttpAnswer> askLeader(String duty, HttpCall call) throws InterruptedException {
+        Cluster cluster = peers.cluster();
+        URI target = URI.create("/" + String.join("/", call.path()));
+        return Optional.ofNullable(
+                cluster == null ? null : new RequestForwarder(peers).forward(duty, cluster, target, call));
     }
 }
