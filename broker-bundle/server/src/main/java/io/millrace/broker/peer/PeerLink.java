@@ -1,7 +1,6 @@
 package io.millrace.broker.peer;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -28,7 +27,9 @@ final class PeerLink implements AutoCloseable {
 
     private record Outgoing(long id, ByteBuffer frame) {}
 
-    private final InetSocketAddress address;
+    /** Resolved for each connection, because a host name may resolve late or to a new address. */
+    private final String address;
+
     private final Supplier<Hello> hello;
     private final PeerAuthenticator authenticator;
     private final IntSupplier oldestVersion;
@@ -40,11 +41,7 @@ final class PeerLink implements AutoCloseable {
     private volatile PeerStream stream;
     private volatile boolean closed;
 
-    PeerLink(
-            InetSocketAddress address,
-            Supplier<Hello> hello,
-            PeerAuthenticator authenticator,
-            IntSupplier oldestVersion) {
+    PeerLink(String address, Supplier<Hello> hello, PeerAuthenticator authenticator, IntSupplier oldestVersion) {
         this.oldestVersion = oldestVersion;
         this.address = address;
         this.hello = hello;
@@ -103,7 +100,8 @@ final class PeerLink implements AutoCloseable {
         try {
             PeerStream open = stream;
             if (open == null) {
-                open = PeerServer.connect(address, hello.get(), authenticator, oldestVersion.getAsInt());
+                open = PeerServer.connect(
+                        PeerLinks.parse(address), hello.get(), authenticator, oldestVersion.getAsInt());
                 stream = open;
                 PeerStream reading = open;
                 Thread.ofVirtual().name("responses from node at " + address).start(() -> read(reading));

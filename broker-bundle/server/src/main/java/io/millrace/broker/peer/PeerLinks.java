@@ -30,7 +30,7 @@ public final class PeerLinks implements AutoCloseable {
 
     /** @param address {@code host:port} */
     private PeerLink link(String address) {
-        return links.computeIfAbsent(address, to -> new PeerLink(parse(to), hello, authenticator, oldestVersion));
+        return links.computeIfAbsent(address, to -> new PeerLink(to, hello, authenticator, oldestVersion));
     }
 
     /** @param address {@code host:port}, an IPv6 address in brackets */
