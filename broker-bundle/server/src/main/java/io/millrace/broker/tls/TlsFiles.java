@@ -91,7 +91,7 @@ public record TlsFiles(Map<String, String> settings) {
     }
 
     private String key() {
-        String key = text(KEY);
+        String key = RsaKeys.toPkcs8(text(KEY));
         if (key.contains("BEGIN RSA PRIVATE KEY") || key.contains("BEGIN EC PRIVATE KEY")) {
             throw new IllegalStateException(KEY + "=" + settings.get(KEY)
                     + " is not in PKCS#8 format; convert it with: openssl pkcs8 -topk8 -nodes -in " + settings.get(KEY)
