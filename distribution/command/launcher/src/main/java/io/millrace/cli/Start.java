@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.launcher.EnvironmentSettings;
 import io.millrace.launcher.Instance;
 import io.millrace.launcher.Options;
 import io.millrace.launcher.Platform;
@@ -29,8 +30,8 @@ final class Start implements Callable<Integer> {
     @Option(names = "--http", paramLabel = "HOST:PORT", description = "Address of the REST API and web console (default: localhost:8083).")
     String http;
 
-    @Option(names = "--join", paramLabel = "HOST:PORT", description = "Join the cluster of a running node, given by its Kafka address. The data directory "
-            + "must be new; later starts do not need this option. Picks free ports if the defaults are in use.")
+    @Option(names = "--join", paramLabel = "HOST:PORT,..", description = "Kafka addresses of the cluster's seed nodes. Nodes that start with the same list form one "
+            + "cluster, in any order. With a single address, a new node joins the running node there. Picks free ports if the defaults are in use.")
     String join;
 
     @Option(names = "--secure", description = "Enable TLS and SASL authentication like 'millrace secure', unless they are already enabled.")
@@ -43,7 +44,7 @@ final class Start implements Callable<Integer> {
     @Option(names = "--connect-distributed", paramLabel = "FILE", description = "Replace a Kafka Connect worker, using its properties file. Stop the worker first.")
     Path worker;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that overrides millrace.properties. Repeatable.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that overrides millrace.properties and MILLRACE_* variables. Repeatable.")
     Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(names = "--plugins", paramLabel = "DIR", description = "An additional directory of plugins to install.")
@@ -57,15 +58,16 @@ final class Start implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartFailure, InterruptedException, IOException {
+        DnsCache.shorten();
         if (secure) {
             secure();
         }
-        Options options = options();
+        Options options = EnvironmentSettings.withMode(options(), System.getenv());
         if (background) {
             return new BackgroundStart(options).run();
         }
         OutOfMemoryExit.install();
-        Platform platform = Platform.start(options);
+        Platform platform = Platform.start(options, System.getenv());
         // For what ends the process otherwise, such as SIGHUP.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(platform), "millrace-stop"));
         StopSignals signals = StopSignals.endingWith(() -> stop(platform));

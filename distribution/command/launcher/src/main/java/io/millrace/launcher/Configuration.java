@@ -107,6 +107,11 @@ final class Configuration {
         return declared.containsKey(name) || foreign.mend(name) == null && !foreign.isIgnored(name) && family(name) != null;
     }
 
+    /** Whether {@link #apply} has anything else to say about the key than that it is unknown. */
+    boolean recognizes(String name) {
+        return isKnown(name) || foreign.isIgnored(name) || foreign.mend(name) != null || isPassedOver(name);
+    }
+
     /** Without what nobody sees around it: spaces of all kinds, marks without width. */
     private static String bare(String text) {
         return UNSEEN.matcher(text).replaceAll("");

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,9 +89,14 @@ public final class Platform {
      * @throws StartFailure if it cannot start; nothing is left running
      */
     public static Platform start(Options options) throws StartFailure {
+        return start(options, Map.of());
+    }
+
+    /** @param environment variables whose settings override the file's, and are overridden by the options' */
+    public static Platform start(Options options, Map<String, String> environment) throws StartFailure {
         List<BundleFile> files = SystemBundles.of(options.home(), options.bundles(), options.isRemote());
         EtcFolder etc = new EtcFolder(options.etc());
-        Configuration configuration = configuration(options, etc, files);
+        Configuration configuration = configuration(options, etc, environment, files);
         List<String> unread = etc.unread();
         Map<String, String> values = configuration.values();
         DataFolder data = DataFolder.claim(options.data());
@@ -120,7 +126,7 @@ public final class Platform {
         }
     }
 
-    private static Configuration configuration(Options options, EtcFolder etc, List<BundleFile> files) throws StartFailure {
+    private static Configuration configuration(Options options, EtcFolder etc, Map<String, String> environment, List<BundleFile> files) throws StartFailure {
         SystemBundles.Keys keys = SystemBundles.keys(files);
         Configuration configuration = new Configuration(keys.declared(), keys.foreign());
         if (!options.etc().equals(Options.of(options.home()).etc())) {
@@ -129,13 +135,19 @@ public final class Platform {
         if (options.isRemote()) {
             configuration.passOver(SystemBundles.brokerKeys(options.home()).keySet(), "these broker settings are ignored because this node runs no broker");
         }
-        configuration.apply(options.data().toString(), AutoAssignedPorts.of(options.data(), options.overrides().containsKey(Options.JOIN)));
         etc.apply(configuration);
         if (options.overrides().containsKey(Options.WORKER)) {
             WorkerEnvironment.adoptSystemProperties();
             WorkerFile.read(Path.of(options.overrides().get(Options.WORKER)), WorkerEnvironment.classPath(files)).apply(configuration);
         }
+        EnvironmentSettings.apply(environment, keys.declared().keySet(), configuration);
         configuration.apply("command line", options.overrides());
+        Map<String, String> ports = new HashMap<>(AutoAssignedPorts.of(options.data(), options.overrides().containsKey(Options.JOIN)));
+        ports.keySet().removeAll(configuration.given());
+        if (!configuration.values().getOrDefault("listeners", "").isBlank()) {
+            ports.remove("listen");
+        }
+        configuration.apply(options.data().toString(), ports);
         return configuration;
     }
 

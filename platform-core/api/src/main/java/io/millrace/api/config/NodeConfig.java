@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.osgi.framework.BundleContext;
 
 /**
- * Configuration of this node, resolved by the launcher before any bundle starts: defaults, then {@code millrace.properties}, then the
+ * Configuration of this node, resolved by the launcher before any bundle starts: defaults, then {@code millrace.properties}, the environment, and the
  * command line. Immutable for the life of the process.
  *
  * <p>A bundle declares its keys in {@code MILLRACE-INF/config-keys.properties}, one line each:
