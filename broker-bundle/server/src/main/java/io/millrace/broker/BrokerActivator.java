@@ -6,6 +6,7 @@ import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.Readiness;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
@@ -24,12 +25,13 @@ public final class BrokerActivator implements BundleActivator {
     private ServiceRegistration<Cluster> cluster;
     private ServiceRegistration<MeterSource> meters;
     private ServiceRegistration<HealthCheck> health;
+    private ServiceRegistration<Readiness> readiness;
 
     @Override
     public void start(BundleContext context) {
         // Threads inherit it, and Kafka's classes look others up by name there.
-        try (var _ = PluginScope.of(BrokerActivator.class.getClassLoader())) {
-            server = BrokerServer.start(BrokerConfig.of(NodeConfig.of(context)));
+        try (var _ = PluginScope.of(BrokerActivator.class.getClassLoader()); StartupReporter reporter = new StartupReporter(NodeConfig.of(context))) {
+            server = BrokerServer.start(BrokerConfig.of(NodeConfig.of(context)), reporter::begin);
         }
         server.onExclusion(this::halt);
         server.validateSchemaIdsWith((id, topic, isKey, strategy) -> schemaRegistry(context).isRegistered(id, topic, isKey, strategy));
@@ -39,6 +41,7 @@ public final class BrokerActivator implements BundleActivator {
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
+        readiness = context.registerService(Readiness.class, server.readiness(), null);
     }
 
     /** The registry's bundle starts after this one. */
@@ -62,6 +65,7 @@ public final class BrokerActivator implements BundleActivator {
 
     @Override
     public void stop(BundleContext context) {
+        readiness.unregister();
         health.unregister();
         meters.unregister();
         broker.unregister();

@@ -8,6 +8,7 @@ import io.millrace.broker.log.LogDirRegistry;
 import io.millrace.broker.log.LogDirs;
 import io.millrace.broker.log.LogStoreConfig;
 import io.millrace.broker.log.journal.Journal;
+import io.millrace.broker.login.InitialUsers;
 import io.millrace.broker.network.ConnectionLimits;
 import io.millrace.broker.network.NetworkMemory;
 import io.millrace.broker.quota.QuotaWindows;
@@ -29,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The broker's configuration: a folder and the keys of {@code MILLRACE-INF/config-keys.properties}. Immutable.
@@ -54,7 +56,7 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         values.replaceAll((key, _) -> node.get(key));
         node.family(OF_LISTENERS).forEach((rest, value) -> values.put(OF_LISTENERS + rest, value));
         // Wherever it is started.
-        values.replaceAll((key, value) -> TlsFiles.isFile(key) && !value.isBlank() ? node.etc().resolve(value).toString() : value);
+        values.replaceAll((key, value) -> (TlsFiles.isFile(key) || key.equals(InitialUsers.DIRECTORY)) && !value.isBlank() ? node.etc().resolve(value).toString() : value);
         return new BrokerConfig(node.data().resolve("broker"), values, set);
     }
 
@@ -157,10 +159,11 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
                 : advertised(first, first.bind().toBind().getFirst()).host();
     }
 
-    /** A node of the cluster to join; empty for none. */
-    Optional<String> join() {
+    /** The addresses in {@code cluster.join}, sorted, so that their order does not matter. */
+    List<String> join() {
         String given = get("cluster.join");
-        return given.isBlank() ? Optional.empty() : Optional.of(HostPort.parseAdvertised("cluster.join", given).toString());
+        return given.isBlank() ? List.of()
+                : Stream.of(given.split(",", -1)).map(address -> HostPort.parseAdvertised("cluster.join", address.strip()).toString()).distinct().sorted().toList();
     }
 
     /** What clients are told that {@code advertised.listen} gives. @throws IllegalStateException if they cannot connect to that */

@@ -5,14 +5,18 @@ import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.GroupMember;
 import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.Obstacle;
+import io.millrace.api.health.Readiness;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.cluster.Exclusion;
 import io.millrace.broker.cluster.ClusterJoin;
+import io.millrace.broker.cluster.Formation;
 import io.millrace.broker.cluster.MembershipMarker;
 import io.millrace.broker.cluster.NodeClients;
 import io.millrace.broker.cluster.NodeIdentity;
+import io.millrace.broker.cluster.NodeReadiness;
 import io.millrace.broker.cluster.Rejoin;
 import io.millrace.broker.cluster.StorageEvidence;
 import io.millrace.broker.config.NodeSettings;
@@ -64,6 +68,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -118,6 +124,11 @@ public final class BrokerServer implements Broker, AutoCloseable {
      * @throws IllegalStateException if that is not possible, in one line that names the thing and the mend; nothing is left open
      */
     public static BrokerServer start(BrokerConfig config) {
+        return start(config, (_, _) -> { });
+    }
+
+    /** @param mayWait called at most once, if the start may have to wait for other nodes; its supplier tells any thread what for */
+    static BrokerServer start(BrokerConfig config, BiConsumer<Security, Supplier<Optional<Obstacle>>> mayWait) {
         long began = System.nanoTime();
         Clock clock = Clock.systemUTC();
         Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -125,9 +136,16 @@ public final class BrokerServer implements Broker, AutoCloseable {
             List<ClientListener> clients = ClientListener.all(config);
             AtomicReference<ClusterMetadata> known = new AtomicReference<>();
             Security security = new Security(config, clients, () -> known.get().image());
-            checkAlone(security, config.join().map(join -> "cluster.join=" + join));
+            checkAlone(security, config.join().stream().findAny().map(_ -> "cluster.join=" + config.get("cluster.join")));
+            Map<String, String> passwords = InitialUsers.readDirectory(config.get(InitialUsers.DIRECTORY), security.isSecured());
+            Formation formation = new Formation(config.join(), config.data(), security.peerAuthenticator());
+            AtomicReference<Cluster> waiting = new AtomicReference<>();
+            Supplier<Optional<Obstacle>> obstacle = () -> formation.obstacle().or(() -> Optional.ofNullable(waiting.get()).flatMap(Cluster::missingQuorum));
+            if (formation.hasSeedList()) {
+                mayWait.accept(security, obstacle);
+            }
             AtomicReference<ClusterJoin> joining = new AtomicReference<>();
-            DataFolder folder = opened(parts, DataFolder.open(config.data(), config.givenNodeId(), () -> identity(config, security, clients.getFirst(), joining)));
+            DataFolder folder = opened(parts, DataFolder.open(config.data(), config.givenNodeId(), () -> identity(config, security, clients.getFirst(), formation, joining)));
             Exclusion.requireNone(config.data());
             NetworkMemory memory = config.memory();
             List<Listener> outer = new ArrayList<>();
@@ -140,6 +158,9 @@ public final class BrokerServer implements Broker, AutoCloseable {
             CleanerSettings.of(settings);
             LogDirs dirs = config.logDirs(folder);
             String last = Cluster.lastAddress(folder.quorum());
+            if (last != null && !formation.hasSeedList()) {
+                mayWait.accept(security, obstacle);
+            }
             LogStore store = opened(parts, LogStore.open(dirs, config.logs(settings), clock));
             StorageEvidence storage = new StorageEvidence(folder.quorum().getParent(), store);
             boolean rejoins = last == null && Rejoin.isPending(folder.quorum());
@@ -155,23 +176,27 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     storage, security.peerAuthenticator());
             ClusterMetadata metadata;
             Cluster cluster;
-            if (rejoins) {
-                joining.set(Rejoin.request(folder.quorum(), folder.clusterId(), config.join(), security.peerAuthenticator()));
+            // A supervisor restarts a node with the same command, so a node with a seed list resumes an interrupted join.
+            boolean resumes = formation.hasSeedList() && folder.isJoined() && joining.get() == null && !Rejoin.isPossible(folder.quorum());
+            if (rejoins || resumes) {
+                joining.set(Rejoin.request(folder.quorum(), folder.clusterId(), config.join(), formation));
             }
             if (joining.get() != null) {
                 joining.get().lineage().write(config.data());
             }
-            checkJoin(config, folder, joining.get() != null || last != null);
+            boolean founds = last == null && formation.isForming() && !folder.isJoined();
+            checkJoin(config, folder, joining.get() != null || last != null, founds);
             if (joining.get() != null || last != null) {
                 metadata = opened(parts, ClusterMetadata.ofSeveral(folder.clusterId(), self, store, settings));
                 cluster = opened(parts, Cluster.clustered(place, metadata));
+                waiting.set(cluster);
                 if (last == null) {
                     ClusterMetadata.refuseFormerReleases(folder.metadataJournal());
                 }
                 peers.accept(cluster, security.peerAuthenticator());
-                if (joining.get() == null && !cluster.knowsMembers()) {
+                if (joining.get() == null && !cluster.knowsMembers() && !config.join().isEmpty()) {
                     // The first attempt was refused, or interrupted.
-                    config.join().ifPresent(join -> joining.set(ClusterJoin.request(join, security.peerAuthenticator())));
+                    joining.set(formation.join());
                 }
                 try (StartupRedirector _ = new StartupRedirector(listener::poll, security.listenerSecurity(clients.getFirst(), cluster::joinAddress).tls(), place.peerAddress(), () -> cluster.missingMajority().isPresent())) {
                     cluster.register(joining.get() == null ? List.of() : joining.get().seeds(), config.join());
@@ -191,12 +216,22 @@ public final class BrokerServer implements Broker, AutoCloseable {
             metadata.leadWhile(cluster::mayLead);
             cluster.onLeaseChange(shared::changed);
             cluster.onBootstrap(shared::initialRoleRecords);
+            if (founds) {
+                cluster.found(config.join());
+                peers.accept(cluster, security.peerAuthenticator());
+            }
+            if (formation.isForming()) {
+                try (StartupRedirector _ = new StartupRedirector(listener::poll, security.listenerSecurity(clients.getFirst(), cluster::joinAddress).tls(), place.peerAddress())) {
+                    formation.awaitFormed(cluster);
+                }
+            }
             Brokers others = new NodeClients(metadata, security.peerAuthenticator().isSecured() ? node -> KafkaConnection.over(cluster.connectKafka(node.id(), KafkaPreamble.NODE)) : NodeClients::connectPlaintext);
             Coordinators coordinators = opened(parts, Coordinators.start(metadata, others, clock, CoordinatorSettings.of(config.values())));
             InProcessMembers members = opened(parts, new InProcessMembers(metadata, coordinators));
             opened(parts, StaticThrottleRates.publish(metadata));
             metadata.follow(now -> coordinators.verifyPartitions(Boolean.parseBoolean(now.value("transaction.partition.verification.enable"))));
             InitialUsers.importFile(config.data(), metadata);
+            InitialUsers.createMissing(passwords, metadata);
             Handlers handlers = Handlers.of(metadata, config.cameOut(clients.getFirst(), listener.address(), EffectiveListenerSettings.of(clients, outer, security), toNodes,
                     self.id(), dirs), coordinators.transactions(),
                     Stream.concat(coordinators.handlers().stream(), Stream.of(new DescribeQuorum(self.id(), cluster::quorum, others),
@@ -218,7 +253,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             LogCleaner cleaner = config.getBoolean("log.cleaner.enable") ? opened(parts, LogCleaner.start(store.compactedLogs(), CleanerSettings.of(metadata.settings()), clock))
                     : null;
             metadata.follow(new CleanerSettings(Optional.ofNullable(cleaner)));
-            if (last == null && joining.get() == null) {
+            if (last == null && joining.get() == null && !founds) {
                 peers.accept(security.isSecured() && !security.peerAuthenticator().isSecured() ? new RejectingHost() : cluster, security.peerAuthenticator());
             }
             LOG.info("node {} of cluster {} listens on {}; {} topics, ready after {} ms", self.id(), metadata.clusterId(),
@@ -251,7 +286,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         }).toList();
     }
 
-    private static void checkJoin(BrokerConfig config, DataFolder folder, boolean several) {
+    private static void checkJoin(BrokerConfig config, DataFolder folder, boolean several, boolean founds) {
         if (!several) {
             MembershipMarker.requireNone(folder.quorum(), folder.clusterId());
         }
@@ -259,20 +294,27 @@ public final class BrokerServer implements Broker, AutoCloseable {
             throw new IllegalStateException("data directory " + config.data().toAbsolutePath() + " started to join cluster " + folder.clusterId()
                     + ", but was interrupted before it received any data; remove it and start again with --join");
         }
-        if (!several && config.join().isPresent()) {
+        if (!several && !founds && !config.join().isEmpty()) {
             throw new IllegalStateException("data directory " + config.data().toAbsolutePath() + " already belongs to its own cluster " + folder.clusterId()
-                    + " and cannot join " + config.join().get() + "; choose an empty directory with --data DIR, or start without --join");
+                    + " and cannot join " + String.join(",", config.join()) + "; choose an empty directory with --data DIR, or start without --join");
         }
     }
 
     /** Of a node whose data folder is new. */
-    private static DataFolder.Identity identity(BrokerConfig config, Security security, ClientListener first, AtomicReference<ClusterJoin> joining) {
-        if (config.join().isEmpty()) {
+    private static DataFolder.Identity identity(BrokerConfig config, Security security, ClientListener first, Formation formation, AtomicReference<ClusterJoin> joining) {
+        if (!config.join().isEmpty()) {
+            security.checkCertificateHost(config.hostToNodes(first));
+            InetSocketAddress listen = first.bind().toBind().getFirst();
+            if (listen.isUnresolved()) {
+                throw new IllegalStateException("cannot listen on " + first.bind() + ": the host is unknown; set listen to an address of this machine, such as 0.0.0.0:9092");
+            }
+            HostPort advertised = BrokerConfig.advertised(first, listen);
+            formation.foundOrJoin(listen, advertised.port() == 0 ? "" : advertised.toString()).ifPresent(joining::set);
+        }
+        ClusterJoin asked = joining.get();
+        if (asked == null) {
             return new DataFolder.Identity(Uuid.randomUuid().toString(), config.nodeId(), false);
         }
-        security.checkCertificateHost(config.hostToNodes(first));
-        ClusterJoin asked = ClusterJoin.request(config.join().get(), security.peerAuthenticator());
-        joining.set(asked);
         return new DataFolder.Identity(asked.lineage().clusterId(), config.givenNodeId().orElse(asked.node()), true);
     }
 
@@ -345,6 +387,11 @@ public final class BrokerServer implements Broker, AutoCloseable {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
         return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, security.health()).flatMap(check -> check.findings().stream()).toList();
+    }
+
+    /** Each call creates an instance that follows the metadata for the life of the broker. */
+    Readiness readiness() {
+        return new NodeReadiness(cluster, metadata);
     }
 
     /** @see Handlers#validateSchemaIdsWith */

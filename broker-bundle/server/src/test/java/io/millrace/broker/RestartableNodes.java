@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.api.health.Obstacle;
 import io.millrace.api.port.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,12 +11,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -35,6 +39,7 @@ final class RestartableNodes implements AutoCloseable {
     private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
     private final Map<Integer, String> peerAddresses = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerServer> running = new ConcurrentHashMap<>();
+    private final Map<Integer, Supplier<Optional<Obstacle>>> waits = new ConcurrentHashMap<>();
 
     RestartableNodes(Path directory, boolean secured) throws Exception {
         this.directory = directory;
@@ -84,6 +89,40 @@ final class RestartableNodes implements AutoCloseable {
         FutureTask<BrokerServer> start = new FutureTask<>(() -> start(node, join));
         Thread.ofPlatform().daemon().start(start);
         return start;
+    }
+
+    /** Adds a setting for all later starts. */
+    void set(String key, String value) {
+        common.put(key, value);
+    }
+
+    /** Starts a node with the seed list of nodes 1 to 3, and without a node id. */
+    Future<BrokerServer> launchWithSeeds(int node) {
+        if (addresses.isEmpty()) {
+            // Sorted, so that each seed gets its number as its node id.
+            List<String> seeds = Stream.generate(RestartableNodes::freeAddress)
+                    .limit(3)
+                    .sorted()
+                    .toList();
+            seeds.forEach(seed -> addresses.put(addresses.size() + 1, seed));
+        }
+        Map<String, String> settings = new HashMap<>(common);
+        settings.put("listen", address(node));
+        settings.put("cluster.join", String.join(",", address(2), address(3), address(1)));
+        FutureTask<BrokerServer> start = new FutureTask<>(() -> {
+            running.put(
+                    node,
+                    BrokerServer.start(
+                            BrokerConfig.with(data(node), settings), (_, reason) -> waits.put(node, reason)));
+            return node(node);
+        });
+        Thread.ofPlatform().daemon().start(start);
+        return start;
+    }
+
+    /** Returns what the start of a node with a seed list is waiting for. */
+    Optional<Obstacle> waitingFor(int node) {
+        return waits.getOrDefault(node, Optional::empty).get();
     }
 
     /** Starts nodes 1 to 3 and waits until all are voters. */

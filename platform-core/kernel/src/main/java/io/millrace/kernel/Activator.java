@@ -25,6 +25,7 @@ import io.millrace.kernel.plugin.HotDeploy;
 import io.millrace.kernel.plugin.LivePlugins;
 import io.millrace.kernel.plugin.PluginRules;
 import io.millrace.kernel.status.PluginsResource;
+import io.millrace.kernel.status.ProbesResource;
 import io.millrace.kernel.status.StatusResource;
 import java.io.File;
 import java.io.IOException;
@@ -111,6 +112,7 @@ public final class Activator implements BundleActivator {
         address.put(HTTP_ADDRESS, http.address());
         context.registerService(new String[] {PluginManager.class.getName(), HealthCheck.class.getName()}, plugins, address);
         context.registerService(HttpResource.class, status, address);
+        context.registerService(HttpResource.class, new ProbesResource(context, http::isComplete), address);
         context.registerService(OtherNodes.class, new ScatterGather(http.neighbours()), null);
         context.registerService(HttpResource.class, new PluginsResource(plugins, plugins.retired(), folder.resolve("uploads"),
                 config.data().resolve("dumps"), limits.packedBytes()), address);

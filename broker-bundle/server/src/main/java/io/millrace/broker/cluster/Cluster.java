@@ -2,13 +2,13 @@ package io.millrace.broker.cluster;
 
 import io.millrace.api.health.HealthCheck.Finding;
 import io.millrace.api.health.HealthCheck.State;
+import io.millrace.api.health.Obstacle;
 import io.millrace.broker.cluster.ReplicatedMetadata.Replayed;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.Registration;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
-import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.Call;
 import io.millrace.broker.peer.CallServer;
 import io.millrace.broker.peer.Hello;
@@ -21,7 +21,6 @@ import io.millrace.broker.quorum.Quorum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -64,8 +63,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     private final Discovery discovery;
     private final Uuid incarnation = Uuid.randomUuid();
     private final List<Runnable> leaseListeners = new CopyOnWriteArrayList<>();
-    /** Node ids reserved for nodes that are about to register. Guarded by the monitor. */
-    private final Set<Integer> reservedIds = new HashSet<>();
+    private final NodeIds nodeIds = new NodeIds();
 
     private volatile Supplier<List<MetadataRecord>> bootstrapRecords = List::of;
     /** Both are null while the node is standalone. */
@@ -141,10 +139,10 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
      * Blocks until the node is registered and has applied all metadata committed before that.
      *
      * @param seeds peer addresses of cluster nodes, used until this node knows the members
-     * @param join the client address of a cluster node, in case the known addresses have changed
+     * @param join client addresses of cluster nodes, in case the known addresses have changed
      * @throws IllegalStateException if the cluster rejects the node; the message names the fix
      */
-    public void register(List<String> seeds, Optional<String> join) {
+    public void register(List<String> seeds, List<String> join) {
         try {
             discovery.start(join);
             identity.storage().registering(incarnation);
@@ -185,8 +183,26 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                 member);
     }
 
-    /** Bootstraps the quorum when the first other node asks to join. Clients are served throughout. */
-    private synchronized ClusterNode bootstrap() {
+    /** Turns a standalone node into the first member of a cluster, without waiting for a join request. */
+    public void found(List<String> join) {
+        bootstrap(join);
+    }
+
+    /** Returns whether at least that many nodes have joined, and the quorum has the voters for that number. */
+    boolean hasFormed(int nodes) {
+        List<Member> members = quorumMembers();
+        return members.size() >= nodes
+                && members.stream().filter(Member::isVoter).count() >= Voters.targetCount(nodes);
+    }
+
+    /** Returns the members of the metadata quorum; empty for a standalone node. */
+    List<Member> quorumMembers() {
+        ClusterNode current = node;
+        return current == null ? List.of() : current.quorum().members();
+    }
+
+    /** Bootstraps the quorum, usually when the first other node asks to join. Clients are served throughout. */
+    private synchronized ClusterNode bootstrap(List<String> join) {
         if (node == null) {
             Member self = new Member(identity.node(), Uuid.randomUuid(), identity.peerAddress(), true);
             identity.storage().registering(incarnation);
@@ -225,7 +241,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
             identity.storage().registered(incarnation);
             node.controller().onRegistered();
             MembershipMarker.record(identity.quorumDirectory());
-            discovery.start(Optional.empty());
+            discovery.start(join);
             LOG.info("this node is no longer standalone; other nodes can join cluster {}", identity.clusterId());
         }
         return node;
@@ -298,12 +314,15 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     @Override
     public byte[] onRequest(Hello from, Call call, ByteBuffer request) throws IOException, InterruptedException {
         if (call == Call.JOIN) {
-            ClusterNode current = bootstrap();
+            ClusterNode current = bootstrap(List.of());
             if (!await(() -> current.quorum().leader().isPresent())) {
                 throw new PeerRejectedException(
                         "its metadata quorum has no leader: " + QuorumDiagnosis.describe(current.quorum()));
             }
-            return joinInfo(current).bytes();
+            return joinInfo(current, JoinRequest.read(request)).bytes();
+        }
+        if (call == Call.SEED_STATE) {
+            return seedState().bytes();
         }
         if (call == Call.DISCOVER) {
             return discovery.respond(DiscoveryMessage.read(request)).bytes();
@@ -341,19 +360,28 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                         .array();
             }
             case LOG_INFO -> current.describeLogs(request);
-            case QUORUM, JOIN, DISCOVER, PING -> throw new PeerRejectedException("unexpected request type " + call);
+            case QUORUM, JOIN, SEED_STATE, DISCOVER, PING ->
+                throw new PeerRejectedException("unexpected request type " + call);
         };
     }
 
-    private synchronized JoinInfo joinInfo(ClusterNode current) {
-        int free = 1;
-        Set<Integer> taken = new HashSet<>(reservedIds);
-        current.images().image().nodes().all().stream().map(NodeImage::id).forEach(taken::add);
-        current.quorum().members().stream().map(Member::node).forEach(taken::add);
-        while (taken.contains(free)) {
-            free++;
+    private SeedState seedState() {
+        return missingMajority()
+                .<SeedState>map(diagnosis -> new SeedState.Leaderless(lineage.clusterId(), diagnosis))
+                .orElseGet(() -> new SeedState.Joinable(lineage.clusterId(), joinAddress()));
+    }
+
+    private JoinInfo joinInfo(ClusterNode current, Optional<JoinRequest> request) throws PeerRejectedException {
+        // Nodes with a seed list start at the same time, so one node must assign all their ids.
+        if (request.isPresent() && !current.quorum().isLeader()) {
+            throw new PeerRejectedException("it is not the leader of the metadata quorum");
         }
-        reservedIds.add(free);
+        if (request.filter(asking -> !asking.isSeed()).isPresent()
+                && new FormingMarker(identity.quorumDirectory().getParent()).exists()) {
+            throw new PeerRejectedException("the new cluster admits other nodes once all its seed nodes have joined");
+        }
+        int free = nodeIds.assign(
+                request, current.images().image().nodes(), current.quorum().members());
         Set<String> addresses = new LinkedHashSet<>(List.of(identity.peerAddress()));
         current.quorum().members().stream().map(Member::address).forEach(addresses::add);
         return new JoinInfo(lineage, free, List.copyOf(addresses), System.currentTimeMillis());
@@ -441,6 +469,12 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                 .map(ClusterNode::quorum)
                 .filter(quorum -> quorum.leader().isEmpty())
                 .map(QuorumDiagnosis::describe);
+    }
+
+    /** Like {@link #missingMajority}, for probes. */
+    public Optional<Obstacle> missingQuorum() {
+        String summary = "the metadata quorum has no leader";
+        return missingMajority().map(diagnosis -> new Obstacle(summary, summary + ": " + diagnosis));
     }
 
     /** Returns why this node does not serve, if the cause is in the cluster. */

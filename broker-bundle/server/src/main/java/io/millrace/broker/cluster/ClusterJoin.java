@@ -58,9 +58,17 @@ public record ClusterJoin(Lineage lineage, int node, List<String> seeds) {
      * @throws IllegalStateException if the node is unreachable or rejects the request; the message names the fix
      */
     public static ClusterJoin request(String address, PeerAuthenticator authenticator) {
-        String peers = peerAddress(address, authenticator);
+        return request(address, peerAddress(address, authenticator), new byte[0], authenticator);
+    }
+
+    /**
+     * @param address how error messages name the node
+     * @param peers its peer address
+     * @param request a {@link JoinRequest}, or empty
+     */
+    static ClusterJoin request(String address, String peers, byte[] request, PeerAuthenticator authenticator) {
         try (PeerLinks links = new PeerLinks(() -> ANONYMOUS_HELLO, authenticator)) {
-            JoinInfo info = JoinInfo.read(links.request(peers, Call.JOIN, new byte[0], JOIN_TIMEOUT_MILLIS)
+            JoinInfo info = JoinInfo.read(links.request(peers, Call.JOIN, request, JOIN_TIMEOUT_MILLIS)
                     .get(JOIN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
             ClockSkew.check(System.currentTimeMillis(), info.wallMillis(), address)
                     .ifPresent(problem -> {

@@ -74,9 +74,9 @@ final class Discovery implements AutoCloseable {
     /**
      * Must be called once the node is a cluster member.
      *
-     * @param join the client address of another node, if configured
+     * @param join the client addresses in {@code cluster.join}
      */
-    void start(Optional<String> join) {
+    void start(List<String> join) {
         Thread.ofVirtual().name("discovery").start(() -> {
             try {
                 run(clusterNode.get(), join);
@@ -86,7 +86,7 @@ final class Discovery implements AutoCloseable {
         });
     }
 
-    private void run(ClusterNode node, Optional<String> join) throws InterruptedException {
+    private void run(ClusterNode node, List<String> join) throws InterruptedException {
         long leaderTimeout = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
         long leaderSeenAt = System.nanoTime() - leaderTimeout;
         while (!closed && exclusion.reason().isEmpty()) {
@@ -115,11 +115,11 @@ final class Discovery implements AutoCloseable {
         return targets;
     }
 
-    private List<Target> allTargets(ClusterNode node, Optional<String> join) {
+    private List<Target> allTargets(ClusterNode node, List<String> join) {
         List<Target> targets = new ArrayList<>();
         node.quorum().members().forEach(member -> addTargets(node, member.node(), targets));
         hints.forEach(hint -> targets.add(new Target(hint, false, "")));
-        join.ifPresent(address -> targets.add(new Target(address, true, "")));
+        join.forEach(address -> targets.add(new Target(address, true, "")));
         return targets;
     }
 
@@ -225,7 +225,7 @@ final class Discovery implements AutoCloseable {
         return format(identity.clientAddresses().getFirst());
     }
 
-    private static String format(Address address) {
+    static String format(Address address) {
         return (address.host().contains(":") ? "[" + address.host() + "]" : address.host()) + ":" + address.port();
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.log.file.DurableFile;
-import io.millrace.broker.peer.PeerAuthenticator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,11 +45,13 @@ public final class Rejoin {
     }
 
     /** @throws IllegalStateException if no address is given, or the node's data does not belong to that cluster */
-    public static ClusterJoin request(
-            Path quorum, String clusterId, Optional<String> join, PeerAuthenticator authenticator) {
-        String address = join.orElseThrow(() -> new IllegalStateException("this node must rejoin cluster " + clusterId
-                + "; start it with --join and the address of a running node"));
-        ClusterJoin result = ClusterJoin.request(address, authenticator);
+    public static ClusterJoin request(Path quorum, String clusterId, List<String> join, Formation formation) {
+        if (join.isEmpty()) {
+            throw new IllegalStateException("this node must rejoin cluster " + clusterId
+                    + "; start it with --join and the address of a running node");
+        }
+        String address = String.join(",", join);
+        ClusterJoin result = formation.join();
         Lineage own = Lineage.read(quorum.getParent(), clusterId);
         if (!own.isAncestorOf(result.lineage())) {
             throw new IllegalStateException("cannot rejoin " + address + ": it belongs to cluster "

@@ -16,6 +16,8 @@ public enum Call {
     LOCAL_PORT(5),
     /** Asks which node, of any cluster, is at the address of a missing node. */
     DISCOVER(8),
+    /** Asks a node of the seed list whether it is empty or belongs to a cluster. */
+    SEED_STATE(20),
     /** A keep-alive probe. */
     PING(6),
     /** Asks where the node's logs of some offline partitions end. Sent from metadata version 1 on. */

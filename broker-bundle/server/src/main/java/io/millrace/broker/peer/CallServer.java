@@ -10,6 +10,9 @@ import org.slf4j.LoggerFactory;
 public final class CallServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallServer.class);
+    /** The rejection of a request that only a later release knows. This text is part of the peer protocol. */
+    public static final String UNKNOWN_CALL = "unknown request type; run the same release on all nodes";
+
     static final byte RESPONSE = 0;
     static final byte REJECTION = 1;
 
@@ -54,7 +57,7 @@ public final class CallServer {
         byte[] bytes;
         try {
             if (call == null) {
-                throw new PeerRejectedException("unknown request type; run the same release on all nodes");
+                throw new PeerRejectedException(UNKNOWN_CALL);
             }
             bytes = service.onRequest(from, call, request);
         } catch (IOException | RuntimeException e) {

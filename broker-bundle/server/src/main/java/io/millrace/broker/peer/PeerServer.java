@@ -60,6 +60,7 @@ public final class PeerServer implements AutoCloseable {
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
 
     private final AtomicInteger pendingHandshakes = new AtomicInteger();
+    private volatile Thread acceptor;
     private volatile boolean closed;
 
     private PeerServer(ServerSocketChannel server) {
@@ -72,6 +73,11 @@ public final class PeerServer implements AutoCloseable {
      * @throws IllegalStateException naming the address, if it cannot be bound
      */
     public static PeerServer bind(InetSocketAddress address) {
+        return bind(address, "cluster.listen");
+    }
+
+    /** @param setting the setting that gives the address, for the error message */
+    public static PeerServer bind(InetSocketAddress address, String setting) {
         try {
             ServerSocketChannel server = ServerSocketChannel.open();
             try {
@@ -85,7 +91,7 @@ public final class PeerServer implements AutoCloseable {
             throw new IllegalStateException(
                     "cannot listen for other nodes on " + address.getHostString() + ":" + address.getPort() + ": "
                             + e.getMessage()
-                            + "; stop the program that uses it or set cluster.listen to another address",
+                            + "; stop the program that uses it or set " + setting + " to another address",
                     e);
         }
     }
@@ -105,7 +111,7 @@ public final class PeerServer implements AutoCloseable {
      * @param authenticator authenticates the connecting nodes
      */
     public void accept(Host host, PeerAuthenticator authenticator) {
-        Thread.ofVirtual().name("peer acceptor").start(() -> {
+        acceptor = Thread.ofVirtual().name("peer acceptor").start(() -> {
             while (!closed) {
                 try {
                     SocketChannel channel = server.accept();
@@ -297,8 +303,15 @@ public final class PeerServer implements AutoCloseable {
         closed = true;
         try {
             server.close();
+            // The port stays bound until the blocked accept has returned.
+            Thread accepting = acceptor;
+            if (accepting != null) {
+                accepting.join();
+            }
         } catch (IOException e) {
             LOG.debug("cannot close the peer listener: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
         streams.forEach(PeerStream::close);
     }

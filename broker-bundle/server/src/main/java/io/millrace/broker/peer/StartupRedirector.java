@@ -48,15 +48,25 @@ public final class StartupRedirector implements AutoCloseable {
      * @param isStalled whether startup is waiting for other nodes
      */
     public StartupRedirector(Backlog backlog, TlsServer tls, String peerAddress, BooleanSupplier isStalled) {
+        this(backlog, tls, peerAddress, isStalled, INITIAL_DELAY_MILLIS);
+    }
+
+    /** For a startup that is known to wait for other nodes. */
+    public StartupRedirector(Backlog backlog, TlsServer tls, String peerAddress) {
+        this(backlog, tls, peerAddress, () -> true, 0);
+    }
+
+    private StartupRedirector(
+            Backlog backlog, TlsServer tls, String peerAddress, BooleanSupplier isStalled, long delayMillis) {
         this.backlog = backlog;
         this.tls = tls;
         this.peerAddress = peerAddress;
-        this.thread = Thread.ofVirtual().name("startup redirector").start(() -> run(isStalled));
+        this.thread = Thread.ofVirtual().name("startup redirector").start(() -> run(isStalled, delayMillis));
     }
 
-    private void run(BooleanSupplier isStalled) {
+    private void run(BooleanSupplier isStalled, long delayMillis) {
         try {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INITIAL_DELAY_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delayMillis));
             while (!closed) {
                 if (isStalled.getAsBoolean()) {
                     dispatch(backlog.poll(POLL_MILLIS));

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
         name = "cluster",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ClusterElect.class, ClusterRecover.class},
+        subcommands = {ClusterWait.class, ClusterElect.class, ClusterRecover.class},
         description = "Recover offline partitions, or a cluster that has lost its quorum.")
 final class ClusterCommand implements Runnable {
 

@@ -51,6 +51,8 @@ final class KafkaTarget {
     private NodeCluster cluster;
     /** Whether the address came from the user rather than from a node. */
     private boolean isBrokerSpecified;
+    /** Whether the local node is secured, but has no client settings from {@code millrace secure}. */
+    private boolean lacksAdminSettings;
 
     Admin admin() throws IOException {
         return admin(settings());
@@ -165,8 +167,9 @@ final class KafkaTarget {
     /** Credentials from environment variables are for Millrace nodes only, never for a broker given by its address. */
     private Map<String, String> securitySettings(Address server) throws IOException {
         boolean isByUrl = node.url().isPresent() && (!isBrokerSpecified || node.isNamed());
-        KafkaCredentials credentials = node.kafkaLogin(
-                isByUrl || !isBrokerSpecified && node.target().find().isEmpty());
+        KafkaCredentials credentials = node.kafkaLogin(isByUrl
+                || !isBrokerSpecified
+                        && (lacksAdminSettings || node.target().find().isEmpty()));
         // An external Kafka has its own users, and must not be sent the password of the REST API.
         if (!credentials.isSpecified() || cluster != null && cluster.isExternal()) {
             return Map.of();
@@ -205,9 +208,13 @@ final class KafkaTarget {
             if (local != null && local.isExternal()) {
                 return Map.of();
             }
+            if (node.hasUser()) {
+                lacksAdminSettings = true;
+                return Map.of();
+            }
             throw new IOException("the node in " + node.target().data()
                     + " requires authentication; pass --client-config with a properties file like the one that"
-                    + " 'millrace secure' creates");
+                    + " 'millrace secure' creates, or --user and --ca");
         }
         return readProperties(file);
     }

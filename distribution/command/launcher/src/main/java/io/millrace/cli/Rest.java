@@ -49,21 +49,25 @@ final class Rest {
         return send("GET", path, null);
     }
 
+    Object get(String path, int answerMillis) throws IOException {
+        return send("GET", path, null, null, answerMillis);
+    }
+
     /** @param file sent as it is; may be null */
     Object send(String method, String path, Path file) throws IOException {
-        return send(method, path, file, null);
+        return send(method, path, file, null, ANSWER_MILLIS);
     }
 
     /** @param json what is sent as JSON */
     Object sendJson(String method, String path, Object json) throws IOException {
-        return send(method, path, null, Json.line(json).getBytes(StandardCharsets.UTF_8));
+        return send(method, path, null, Json.line(json).getBytes(StandardCharsets.UTF_8), ANSWER_MILLIS);
     }
 
-    private Object send(String method, String path, Path file, byte[] json) throws IOException {
+    private Object send(String method, String path, Path file, byte[] json, int answerMillis) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
         login.apply(connection);
         connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout(ANSWER_MILLIS);
+        connection.setReadTimeout(answerMillis);
         connection.setRequestMethod(method);
         try {
             if (file != null) {

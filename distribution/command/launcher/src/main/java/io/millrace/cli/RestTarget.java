@@ -2,6 +2,8 @@ package io.millrace.cli;
 
 import io.millrace.launcher.Instance;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -45,7 +47,7 @@ final class RestTarget {
     Rest rest() throws IOException {
         Optional<String> named = url();
         if (named.isPresent()) {
-            return new Rest(named.get(), RestCredentials.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
+            return new Rest(named.get(), RestCredentials.of(userAndPassword(), given(authority, "MILLRACE_CA")));
         }
         Optional<Instance> started = target.find();
         if (started.isPresent()) {
@@ -56,7 +58,7 @@ final class RestTarget {
         if (!Address.parse(DEFAULT, 0).isReachable()) {
             throw new IOException(Target.nothingOn(target.data(), List.of()));
         }
-        return new Rest(DEFAULT, RestCredentials.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
+        return new Rest(DEFAULT, RestCredentials.of(userAndPassword(), given(authority, "MILLRACE_CA")));
     }
 
     boolean namesUser() {
@@ -64,8 +66,27 @@ final class RestTarget {
     }
 
     /** @param withEnvironment whether variables stand in for missing options */
-    KafkaCredentials kafkaLogin(boolean withEnvironment) {
-        return withEnvironment ? new KafkaCredentials(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")) : new KafkaCredentials(user, authority);
+    KafkaCredentials kafkaLogin(boolean withEnvironment) throws IOException {
+        return withEnvironment ? new KafkaCredentials(userAndPassword(), given(authority, "MILLRACE_CA")) : new KafkaCredentials(user, authority);
+    }
+
+    /** Whether the option or the environment gives a user. */
+    boolean hasUser() {
+        return given(user, "MILLRACE_USER") != null;
+    }
+
+    /** In a node's container, a name alone is enough: the password is in the node's {@code users.directory}. */
+    private String userAndPassword() throws IOException {
+        String name = given(user, "MILLRACE_USER");
+        String directory = given(null, "MILLRACE_USERS_DIRECTORY");
+        if (name == null || name.contains(":") || directory == null) {
+            return name;
+        }
+        Path file = Path.of(directory, name);
+        if (!Files.isReadable(file)) {
+            throw new IOException("user " + name + " has no password, and " + file + " is not readable; use NAME:PASSWORD");
+        }
+        return name + ":" + Files.readString(file).replaceFirst("\\R\\z", "");
     }
 
     private static String given(String option, String variable) {

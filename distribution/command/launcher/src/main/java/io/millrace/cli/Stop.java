@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-import io.millrace.launcher.Instance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,21 +22,21 @@ final class Stop implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Instance instance = target.exactly();
+        long pid = target.exactly();
         Path data = target.data();
-        ProcessHandle process = instance.process().orElseThrow(() -> new IOException("process " + instance.pid() + " has already exited"));
+        ProcessHandle process = ProcessHandle.of(pid).filter(ProcessHandle::isAlive).orElseThrow(() -> new IOException("process " + pid + " has already exited"));
         if (!process.destroy()) {
-            throw new IOException("process " + instance.pid() + " cannot be signalled to stop; it may belong to another user");
+            throw new IOException("process " + pid + " cannot be signalled to stop; it may belong to another user");
         }
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-        while (process.isAlive() && Instance.on(data).isPresent()) {
+        while (process.isAlive() && Target.pidOn(data).isPresent()) {
             if (System.nanoTime() > end) {
-                throw new IOException("process " + instance.pid() + " has not exited after " + LIMIT_SECONDS + " s; see " + data.resolve("logs"));
+                throw new IOException("process " + pid + " has not exited after " + LIMIT_SECONDS + " s; see " + data.resolve("logs"));
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
         }
         List<Path> others = StartedNodes.ofUser().running();
-        output.printResult("stopped (process " + instance.pid() + ")", Topics.row("pid", instance.pid(), "stopped", true, "still_running", others));
+        output.printResult("stopped (process " + pid + ")", Topics.row("pid", pid, "stopped", true, "still_running", others));
         if (!others.isEmpty() && !output.isJson()) {
             System.out.println("other nodes still running (select one with --data): " + String.join(", ", others.stream().map(Path::toString).toList()));
         }

@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.launcher.Instance;
+import io.millrace.launcher.StartingNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,16 @@ final class Target {
             description = "Data directory of the running node (default: $$MILLRACE_DATA, or data, or that of the node that you started on this machine).")
     private Path data;
 
+    /** The node runs, but cannot serve commands yet. */
+    static final class StillStarting extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        StillStarting(String message) {
+            super(message);
+        }
+    }
+
     /** The folder that is named, by {@code --data} or else the environment, or the default. */
     static Path folder(Path option) {
         String variable = System.getenv(VARIABLE);
@@ -29,15 +40,23 @@ final class Target {
         return data != null;
     }
 
-    /** The one on the folder that is named or the default, and on no other: for what nobody wants to happen elsewhere. */
-    Instance exactly() throws IOException {
+    /** The process on the folder that is named or the default, and on no other: for what nobody wants to happen elsewhere. It may still be starting. */
+    long exactly() throws IOException {
         Path folder = folder(data);
-        return Instance.on(folder).orElseThrow(() -> new IOException(nothingOn(folder, StartedNodes.ofUser().running())));
+        return pidOn(folder).orElseThrow(() -> new IOException(nothingOn(folder, StartedNodes.ofUser().running())));
+    }
+
+    static Optional<Long> pidOn(Path folder) {
+        return StartingNode.on(folder).map(StartingNode::pid).or(() -> Instance.on(folder).map(Instance::pid));
     }
 
     /** @return empty if none was named, and the user has started none */
     Optional<Instance> find() throws IOException {
         Path folder = data();
+        Optional<StartingNode> starting = StartingNode.on(folder);
+        if (starting.isPresent()) {
+            throw new StillStarting(starting.get().describe(folder));
+        }
         Optional<Instance> found = Instance.on(folder);
         String variable = System.getenv(VARIABLE);
         if (found.isEmpty() && (data != null || variable != null && !variable.isBlank())) {
@@ -50,7 +69,7 @@ final class Target {
         Path folder = folder(data);
         String variable = System.getenv(VARIABLE);
         boolean named = data != null || variable != null && !variable.isBlank();
-        return named || Instance.on(folder).isPresent() ? folder : oneOf(folder, StartedNodes.ofUser().running());
+        return named || pidOn(folder).isPresent() ? folder : oneOf(folder, StartedNodes.ofUser().running());
     }
 
     /**

@@ -50,6 +50,9 @@ final class DataFolder implements AutoCloseable {
             try {
                 FrameworkCache cache = FrameworkCache.in(folder);
                 lock.sign();
+                // A killed process leaves these behind, and they would be taken for this one's.
+                Files.deleteIfExists(instanceFile(folder));
+                Files.deleteIfExists(StartingNode.reasonFile(folder));
                 return new DataFolder(folder, lock, cache);
             } catch (IOException failed) {
                 lock.close();

@@ -43,7 +43,13 @@ class OperationsPagesIT {
             reader.read(
                     "docs/cluster.md",
                     directory.resolve("cluster"),
-                    Map.of("listen=", SETTINGS, "kafka-topics ", "millrace topic create orders\n+"));
+                    Map.of(
+                            "millrace start --join",
+                            "# ContainersIT",
+                            "listen=",
+                            SETTINGS,
+                            "kafka-topics ",
+                            "millrace topic create orders\n+"));
             reader.read(
                     "docs/upgrade.md",
                     directory.resolve("cluster"),

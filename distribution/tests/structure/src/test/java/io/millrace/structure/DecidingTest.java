@@ -39,6 +39,8 @@ class DecidingTest {
         "io.millrace.broker.metadata.ClusterImage",
         "io.millrace.broker.metadata.ConfigRules",
         "io.millrace.broker.metadata.RecordCodec",
+        "io.millrace.broker.cluster.Founding",
+        "io.millrace.broker.cluster.AvailabilityRules",
         "io.millrace.broker.control.Controller",
         "io.millrace.broker.control.LocalLease",
         "io.millrace.broker.quorum.Raft",

@@ -88,6 +88,7 @@ class RoutesTest {
                         "PageFiles",
                         "PerCallerResource",
                         "PluginsResource",
+                        "ProbesResource",
                         "RestProxy",
                         "SessionResource",
                         "StatusResource",

@@ -79,6 +79,8 @@ public final class RoutePermissions {
                     routes(
                             Permission.NONE,
                             "GET /health",
+                            "GET /health/live",
+                            "GET /health/ready",
                             "GET /session",
                             "POST /session",
                             "DELETE /session",
@@ -103,6 +105,7 @@ public final class RoutePermissions {
                             "GET /console/data/node",
                             "GET /",
                             "GET /status",
+                            "GET /health/safe-to-stop",
                             "GET /metrics",
                             "GET /connectors",
                             "GET /connectors/*/status",

@@ -173,6 +173,11 @@ public final class HttpListener implements AutoCloseable {
         return neighbours;
     }
 
+    /** Whether all bundles of the platform have started. */
+    public boolean isComplete() {
+        return router.isComplete();
+    }
+
     public HttpTraffic traffic() {
         return traffic;
     }
