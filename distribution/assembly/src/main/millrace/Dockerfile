@@ -1,9 +1,10 @@
 # Run in the directory of an unpacked archive:
 #   docker build -t millrace .
 #   docker run -p 127.0.0.1:9092:9092 -p 127.0.0.1:8083:8083 -v millrace:/var/lib/millrace millrace
+# compose.yaml and helm/ run a cluster from this image. The former keeps its settings in /var/lib/millrace-etc.
 FROM eclipse-temurin:25-jre
 RUN useradd --system --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin millrace \
-    && install -d -o millrace -g millrace /var/lib/millrace
+    && install -d -o millrace -g millrace /var/lib/millrace /var/lib/millrace-etc
 # The whole directory: LICENSE, NOTICE and licenses/ must accompany the libraries.
 COPY . /opt/millrace
 # An AOT cache works only with the JVM that recorded it, so record a new one.

@@ -1,0 +1,6 @@
+apiVersion: v2
+name: millrace
+description: A Millrace cluster with TLS and authentication
+type: application
+version: 0.1.0
+kubeVersion: ">=1.27.0-0"

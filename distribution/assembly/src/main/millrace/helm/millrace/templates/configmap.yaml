@@ -1,0 +1,8 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "millrace.name" . }}
+  labels:
+    {{- include "millrace.labels" . | nindent 4 }}
+data:
+  millrace.properties: {{ printf "%s\n" (include "millrace.properties" . | trim) | quote }}
