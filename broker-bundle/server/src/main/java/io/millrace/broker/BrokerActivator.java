@@ -7,6 +7,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.Readiness;
+import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
@@ -26,6 +27,7 @@ public final class BrokerActivator implements BundleActivator {
     private ServiceRegistration<MeterSource> meters;
     private ServiceRegistration<HealthCheck> health;
     private ServiceRegistration<Readiness> readiness;
+    private ServiceRegistration<HttpResource> clusterResource;
 
     @Override
     public void start(BundleContext context) {
@@ -42,6 +44,7 @@ public final class BrokerActivator implements BundleActivator {
         meters = context.registerService(MeterSource.class, server.meters(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
         readiness = context.registerService(Readiness.class, server.readiness(), null);
+        clusterResource = context.registerService(HttpResource.class, server.clusterResource(), null);
     }
 
     /** The registry's bundle starts after this one. */
@@ -59,13 +62,14 @@ public final class BrokerActivator implements BundleActivator {
         try {
             server.close();
         } finally {
-            Runtime.getRuntime().halt(1);
+            Runtime.getRuntime().halt(server.isDecommissioned() ? 0 : 1);
         }
     }
 
     @Override
     public void stop(BundleContext context) {
         readiness.unregister();
+        clusterResource.unregister();
         health.unregister();
         meters.unregister();
         broker.unregister();

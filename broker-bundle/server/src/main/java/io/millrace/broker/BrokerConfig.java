@@ -193,6 +193,12 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         return all;
     }
 
+    /** Null if the node has none. */
+    String rack() {
+        String rack = values.get("broker.rack");
+        return rack == null || rack.isBlank() ? null : rack.strip();
+    }
+
     private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();

@@ -7,6 +7,7 @@ import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.Obstacle;
 import io.millrace.api.health.Readiness;
+import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.broker.cluster.Cluster;
@@ -173,7 +174,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.peerAuthenticator().isSecured())));
             HostPort toNodes = config.toldToNodes(peers.address(), told);
             NodeIdentity place = new NodeIdentity(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
-                    storage, security.peerAuthenticator());
+                    storage, security.peerAuthenticator(), config.rack());
             ClusterMetadata metadata;
             Cluster cluster;
             // A supervisor restarts a node with the same command, so a node with a seed list resumes an interrupted join.
@@ -397,6 +398,16 @@ public final class BrokerServer implements Broker, AutoCloseable {
     /** @see Handlers#validateSchemaIdsWith */
     void validateSchemaIdsWith(SchemaIdValidator validator) {
         handlers.validateSchemaIdsWith(validator);
+    }
+
+    /** @see Cluster#resource */
+    HttpResource clusterResource() {
+        return cluster.resource();
+    }
+
+    /** @see Cluster#isDecommissioned */
+    boolean isDecommissioned() {
+        return cluster.isDecommissioned();
     }
 
     /** @see Cluster#onExclusion */

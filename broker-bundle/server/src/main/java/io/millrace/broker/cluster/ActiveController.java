@@ -5,6 +5,7 @@ import io.millrace.broker.control.Controller;
 import io.millrace.broker.control.Decision;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
+import io.millrace.broker.control.NodeRemoval;
 import io.millrace.broker.control.PreferredLeaders;
 import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.control.Registration;
@@ -44,6 +45,7 @@ final class ActiveController implements AutoCloseable {
     private final LeaseTimes times;
     private final Predicate<NodeImage> isDead;
     private final Runnable changed;
+    private final BalancerDriver balancer;
     /** Null while this node is not the active controller. Written under the monitor, which guards the fields below. */
     private volatile Controller controller;
 
@@ -68,13 +70,15 @@ final class ActiveController implements AutoCloseable {
             Quorum quorum,
             LeaseTimes times,
             Predicate<NodeImage> isDead,
-            Runnable changed) {
+            Runnable changed,
+            BalancerDriver balancer) {
         this.self = self;
         this.images = images;
         this.quorum = quorum;
         this.times = times;
         this.isDead = isDead;
         this.changed = changed;
+        this.balancer = balancer;
         Thread.ofVirtual().name("controller").start(this::run);
     }
 
@@ -144,6 +148,7 @@ final class ActiveController implements AutoCloseable {
 
     private void step() {
         if (updateRole()) {
+            balancer.reset();
             // The previous controller is probably dead; if so, fence it without waiting for its lease to expire.
             images.image().nodes().all().stream()
                     .filter(node -> !node.fenced() && node.id() != self)
@@ -183,6 +188,7 @@ final class ActiveController implements AutoCloseable {
             decide((active, _) -> new Decision(Errors.NONE, ReplicaReplacement.next(active.image())));
             decide((active, _) -> new Decision(Errors.NONE, ReplicaExpansion.next(active.image())));
             decide((active, _) -> new Decision(Errors.NONE, Reassignment.completed(active.image())));
+            decide((active, _) -> new Decision(Errors.NONE, PreferredLeaders.drain(active.image())));
             // A change that arrived during these decisions is handled on the next tick.
             reconciledImage = latest;
             quietSince = now();
@@ -192,7 +198,10 @@ final class ActiveController implements AutoCloseable {
             quietSince = Long.MAX_VALUE / 2;
             decide((active, _) -> new Decision(Errors.NONE, PreferredLeaders.next(active.image())));
         }
-        Voters.reconcile(quorum, () -> images.image().nodes());
+        if (registered && isActive()) {
+            balancer.tick(now());
+        }
+        Voters.reconcile(quorum, images::image, balancer.deadNodes());
     }
 
     /** Registers a node and returns its broker epoch. */
@@ -203,6 +212,10 @@ final class ActiveController implements AutoCloseable {
             restored.set(active.isRestored(registration));
             return active.register(registration, now);
         });
+        if (error == Errors.INVALID_REGISTRATION
+                && NodeRemoval.isDecommissioned(images.image(), registration.logDirs())) {
+            throw new PeerRejectedException(Exclusion.DECOMMISSIONED);
+        }
         if (error != Errors.NONE) {
             throw rejection(error, registration.node());
         }

@@ -3,8 +3,10 @@ package io.millrace.broker.cluster;
 import io.millrace.api.health.HealthCheck.Finding;
 import io.millrace.api.health.HealthCheck.State;
 import io.millrace.api.health.Obstacle;
+import io.millrace.api.http.HttpResource;
 import io.millrace.broker.cluster.ReplicatedMetadata.Replayed;
 import io.millrace.broker.control.Heartbeat;
+import io.millrace.broker.control.NodeRemoval;
 import io.millrace.broker.control.Registration;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataCodec;
@@ -91,6 +93,24 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                         ? new Member(identity.node(), incarnation, identity.peerAddress(), false)
                         : member);
         exclusion.onExcluded(this::leaseChanged);
+        metadata.onChange(() -> {
+            if (isDecommissioned()) {
+                exclusion.onDecommissioned();
+            }
+        });
+    }
+
+    /** Returns whether the cluster has unregistered this node at the end of its decommission. */
+    public boolean isDecommissioned() {
+        ClusterNode current = node;
+        return current != null
+                && NodeRemoval.isDecommissioned(
+                        current.images().image(), identity.logDirs().get());
+    }
+
+    /** Returns the REST resource for operating the cluster. */
+    public HttpResource resource() {
+        return new ClusterResource(metadata, identity.rack(), () -> node);
     }
 
     /**
@@ -174,7 +194,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                         identity.node(),
                         incarnation,
                         identity.clientAddresses(),
-                        null,
+                        identity.rack(),
                         identity.logDirs().get(),
                         NodeIdentity.FEATURES,
                         previousEpoch,
@@ -233,7 +253,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                             1,
                             incarnation,
                             identity.clientAddresses(),
-                            null,
+                            identity.rack(),
                             identity.logDirs().get(),
                             NodeIdentity.FEATURES),
                     bootstrapRecords.get());
@@ -362,6 +382,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
             case LOG_INFO -> current.describeLogs(request);
             case QUORUM, JOIN, SEED_STATE, DISCOVER, PING ->
                 throw new PeerRejectedException("unexpected request type " + call);
+            case DISK_USAGE -> DiskUsageCodec.encode(DiskUsageCodec.measure(metadata.store()));
         };
     }
 

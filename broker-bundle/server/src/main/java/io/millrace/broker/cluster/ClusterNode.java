@@ -72,6 +72,7 @@ final class ClusterNode implements AutoCloseable {
     private final OfflinePartitions offline;
     private final Lease lease;
     private final ReplicaManager replicas;
+    private final DiskUsages diskUsages;
     private volatile boolean isQuorumLeader;
     /** Null until the controller is constructed; the quorum can report a leader before that. */
     private volatile ActiveController controllerToNotify;
@@ -100,13 +101,22 @@ final class ClusterNode implements AutoCloseable {
                 image -> Boolean.parseBoolean(metadata.settingsBy(image)
                         .value(UncleanLeaderElection.ENABLE)
                         .strip()));
-        this.controller = new ActiveController(self, images, quorum, TIMES, this::isDead, offline::onMetadataChange);
+        this.diskUsages = new DiskUsages(self, metadata.store(), links, this::address);
+        this.controller = new ActiveController(
+                self,
+                images,
+                quorum,
+                TIMES,
+                this::isDead,
+                offline::onMetadataChange,
+                new BalancerDriver(images, quorum, diskUsages, metadata::settings));
         this.lease = new Lease(this::sendHeartbeat, TIMES, leaseChanged);
         this.replicas = new ReplicaManager(
                 self,
                 images,
                 node -> connect(node, Hello.Purpose.REPLICATION),
-                () -> metadata.settings().number("log.scrub.bytes.per.second"));
+                () -> metadata.settings().number("log.scrub.bytes.per.second"),
+                () -> metadata.settings().number("balancer.bytes.per.second"));
         controllerToNotify = controller;
         controller.onLeaderChange(isQuorumLeader);
     }
@@ -146,6 +156,10 @@ final class ClusterNode implements AutoCloseable {
 
     Quorum quorum() {
         return quorum;
+    }
+
+    DiskUsages diskUsages() {
+        return diskUsages;
     }
 
     Lease lease() {

@@ -7,17 +7,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this node from serving once another node has revealed a split brain, in which clients would see two clusters.
+ * Stops this node from serving once another node has revealed a split brain, in which clients would see two clusters,
+ * or once it is decommissioned.
  * The reason is stored in a file, so that a restart by a supervisor does not undo it. Thread-safe.
  */
 public final class Exclusion {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exclusion.class);
     private static final String FILE = "excluded";
+
+    static final String DECOMMISSIONED =
+            "this node was decommissioned; to add it to the cluster again, start it with an empty data directory and"
+                    + " --join";
+
+    /** Leaves time to tell a client that follows the decommission on this node that it has ended. */
+    private static final long DECOMMISSION_DELAY_SECONDS = 3;
 
     private final Path file;
     private final CompletableFuture<String> reason = new CompletableFuture<>();
@@ -76,11 +85,21 @@ public final class Exclusion {
                                 + " if clients have written to it since its recovery");
     }
 
+    /** Excludes this node after a moment, because its decommission has ended. */
+    void onDecommissioned() {
+        CompletableFuture.delayedExecutor(DECOMMISSION_DELAY_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread)
+                .execute(() -> exclude(DECOMMISSIONED));
+    }
+
     private synchronized void exclude(String cause) {
         if (reason.isDone()) {
             return;
         }
-        LOG.error("this node stops serving: {}", cause);
+        if (cause.equals(DECOMMISSIONED)) {
+            LOG.info("this node is decommissioned and stops");
+        } else {
+            LOG.error("this node stops serving: {}", cause);
+        }
         try {
             DurableFile.replace(file, cause + "\n");
         } catch (IOException e) {

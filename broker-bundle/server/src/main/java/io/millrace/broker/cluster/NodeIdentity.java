@@ -18,6 +18,7 @@ import org.apache.kafka.common.Uuid;
  * @param logDirs the ids of its log directories, available once the log store is open
  * @param storage the evidence of how much data has survived since its last run
  * @param authenticator how nodes authenticate each other
+ * @param rack its {@code broker.rack}; null if it has none
  */
 public record NodeIdentity(
         String clusterId,
@@ -27,7 +28,8 @@ public record NodeIdentity(
         String peerAddress,
         Supplier<List<Uuid>> logDirs,
         StorageEvidence storage,
-        PeerAuthenticator authenticator) {
+        PeerAuthenticator authenticator,
+        String rack) {
 
     /** The highest level of each feature that this release supports. */
     static final Map<String, Short> FEATURES = Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST);

@@ -135,7 +135,7 @@ public final class Controller {
      *
      * @return a decision with the error {@code DUPLICATE_BROKER_REGISTRATION} if another process has that id and a
      *     lease, {@code UNSUPPORTED_VERSION} if its release is too old, {@code INVALID_REGISTRATION} if it has been
-     *     replaced, or {@code NOT_CONTROLLER} if it must retry
+     *     replaced or decommissioned, or {@code NOT_CONTROLLER} if it must retry
      */
     public Decision register(Registration registration, long now) {
         NodeImage before = image.nodes().node(registration.node()).orElse(null);
@@ -149,7 +149,8 @@ public final class Controller {
         if (MetadataVersion.supportedBy(registration.features()) < image.nodes().metadataVersion()) {
             return Decision.rejected(Errors.UNSUPPORTED_VERSION);
         }
-        if (NodeRemoval.isReplaced(image, registration)) {
+        if (NodeRemoval.isReplaced(image, registration)
+                || NodeRemoval.isDecommissioned(image, registration.logDirs())) {
             return Decision.rejected(Errors.INVALID_REGISTRATION);
         }
         // Only one process at a time uses a data directory, so a process that knows the last broker epoch succeeds the

@@ -3,6 +3,7 @@ package io.millrace.broker.control;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.NodeImage;
+import io.millrace.broker.metadata.NodeMode;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ public final class NodeRemoval {
 
     /** The kind of the shared values that list the log directories of unregistered nodes. */
     private static final String REMOVED_DIRECTORY = "removed-log-directory";
+
+    /** Likewise, of decommissioned nodes. Those cannot register again under any id. */
+    private static final String DECOMMISSIONED_DIRECTORY = "decommissioned-log-directory";
 
     private static final byte[] PRESENT = {};
 
@@ -49,8 +53,26 @@ public final class NodeRemoval {
         }
         removed.logDirs()
                 .forEach(id -> records.add(new MetadataRecord.ValueSet(REMOVED_DIRECTORY, id.toString(), PRESENT)));
+        if (NodeMode.of(image, node) != NodeMode.ACTIVE) {
+            records.add(NodeMode.ACTIVE.record(node));
+        }
         records.add(new MetadataRecord.NodeRemoved(node));
         return records;
+    }
+
+    /** Ends a decommission: unregisters a node that has no replicas left, even if it is running. */
+    public static List<MetadataRecord> decommissioned(ClusterImage image, NodeImage node) {
+        List<MetadataRecord> records =
+                new ArrayList<>(of(image.with(new MetadataRecord.NodeFenced(node.id(), true)), node.id()));
+        node.logDirs()
+                .forEach(id ->
+                        records.add(new MetadataRecord.ValueSet(DECOMMISSIONED_DIRECTORY, id.toString(), PRESENT)));
+        return records;
+    }
+
+    /** Returns whether any of the log directories belonged to a node that was decommissioned. */
+    public static boolean isDecommissioned(ClusterImage image, List<Uuid> logDirs) {
+        return logDirs.stream().anyMatch(id -> image.values().get(DECOMMISSIONED_DIRECTORY, id.toString()) != null);
     }
 
     /** Returns whether an unregistered node's disk returns under an id that now belongs to another node. */

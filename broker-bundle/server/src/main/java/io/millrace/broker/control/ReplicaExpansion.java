@@ -21,7 +21,7 @@ public final class ReplicaExpansion {
 
     /** Returns the next batch of reassignments. The new replicas join the ISR once they have caught up. */
     public static List<MetadataRecord> next(ClusterImage image) {
-        int factor = Replication.defaultFactor(image.nodes().live().size());
+        int factor = Replication.defaultFactor(Placement.liveNodes(image).size());
         List<MetadataRecord> records = new ArrayList<>();
         if (factor == 1) {
             return records;

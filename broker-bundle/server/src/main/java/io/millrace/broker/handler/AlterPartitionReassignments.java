@@ -5,11 +5,14 @@ import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.PinnedPartitions;
+import io.millrace.broker.metadata.ReplicaMove;
 import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
@@ -65,18 +68,30 @@ final class AlterPartitionReassignments implements Handler {
             metadata.decide(now -> records(now, now.topic(image.get().id())
                     .orElseThrow(() -> Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("topic " + topic + " was deleted")), partition, anyFactor));
             return answer;
-        } catch (NothingToDo done) {
-            return answer;
         } catch (ApiException refused) {
             return answer.setErrorCode(Errors.forException(refused).code()).setErrorMessage(refused.getMessage());
         }
     }
 
     private List<MetadataRecord> records(ClusterImage image, TopicImage topic, ReassignablePartition partition, boolean anyFactor) {
-        MetadataRecord set = new MetadataRecord.PartitionSet(topic.id(), partition.partitionIndex(), next(image, topic, partition, anyFactor));
+        int index = partition.partitionIndex();
+        List<MetadataRecord> records = new ArrayList<>();
+        if (partition.replicas() != null) {
+            records.addAll(PinnedPartitions.pin(image, topic.id(), index, index + 1));
+            PartitionState state = image.partition(topic, index);
+            if (partition.replicas().equals(state.replicas()) && !Reassignment.isInProgress(state)) {
+                // Tools begin so a move between log folders.
+                return records;
+            }
+        }
+        ReplicaMove.of(image, topic.id(), index).ifPresent(move -> records.add(move.ended()));
+        records.add(new MetadataRecord.PartitionSet(topic.id(), index, next(image, topic, partition, anyFactor)));
         // Otherwise the controller would add the replicas back that the operator has just removed.
         boolean fewer = partition.replicas() != null && partition.replicas().size() < Replication.defaultFactor(image.nodes().all().size());
-        return fewer && image.followsNodes(topic) ? List.of(new MetadataRecord.ReplicationFixed(topic.id()), set) : List.of(set);
+        if (fewer && image.followsNodes(topic)) {
+            records.add(new MetadataRecord.ReplicationFixed(topic.id()));
+        }
+        return records;
     }
 
     private PartitionState next(ClusterImage image, TopicImage topicImage, ReassignablePartition partition, boolean anyFactor) {
@@ -88,25 +103,11 @@ final class AlterPartitionReassignments implements Handler {
             }
             return Reassignment.cancelled(image, topicImage, partition.partitionIndex());
         }
-        if (partition.replicas().equals(state.replicas()) && !Reassignment.isInProgress(state)) {
-            // Tools begin so a move between log folders.
-            throw new NothingToDo();
-        }
         Assignments.check(topic + "-" + partition.partitionIndex(), partition.replicas(), metadata);
         if (!anyFactor && partition.replicas().size() != Reassignment.targetFactor(state)) {
             throw Errors.INVALID_REPLICATION_FACTOR.exception(topic + "-" + partition.partitionIndex() + " would have " + partition.replicas().size() + " replicas instead of "
                     + Reassignment.targetFactor(state) + ", but the request does not allow a change of the replication factor; keep the number of replicas, or allow the change");
         }
         return Reassignment.begin(image, topicImage, partition.partitionIndex(), partition.replicas());
-    }
-
-    /** The partition is where it is to be. */
-    private static final class NothingToDo extends RuntimeException {
-
-        private static final long serialVersionUID = 1L;
-
-        NothingToDo() {
-            super(null, null, false, false);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.broker.handler;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.ClusterNodes;
+import io.millrace.broker.metadata.NodeMode;
 import io.millrace.broker.metadata.PartitionState;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,9 @@ final class Assignments {
         for (int node : replicas) {
             if (nodes.isEmpty() ? node != self : nodes.node(node).isEmpty()) {
                 throw new InvalidReplicaAssignmentException(what + ": node " + node + " does not exist; " + there);
+            }
+            if (NodeMode.of(metadata.image(), node) == NodeMode.DECOMMISSIONING) {
+                throw new InvalidReplicaAssignmentException(what + ": node " + node + " is being decommissioned");
             }
         }
         Set<Integer> seen = new HashSet<>();

@@ -98,7 +98,7 @@ final class CreatePartitions implements Handler {
         }
         quota.take(asked.count() - topic.partitions());
         if (!validateOnly) {
-            metadata.topicChanges().addPartitions(topic.id(), asked.count(), placed(asked, topic));
+            metadata.topicChanges().addPartitions(topic.id(), asked.count(), placed(asked, topic), asked.assignments() != null);
         }
     }
 }

@@ -88,7 +88,7 @@ final class CreateTopics implements Handler {
             Map<String, String> config = metadata.topicChanges().checkConfig(config(asked));
             quota.take(partitions);
             if (!validateOnly) {
-                TopicImage topic = metadata.topicChanges().create(asked.name(), partitions, placed, isFixed(asked), config);
+                TopicImage topic = metadata.topicChanges().create(asked.name(), partitions, placed, isFixed(asked), !asked.assignments().isEmpty(), config);
                 result.setTopicId(topic.id());
             }
             if (!call.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, asked.name())) {

@@ -23,7 +23,6 @@ final class NodeFacts {
 
     /** @param inForce by configuration key, with the port that is listened on and the folders that there are */
     NodeFacts(Node told, Map<String, String> inForce) {
-        usual("broker.rack", ConfigType.STRING, null, "Rack awareness is not supported: replicas are spread over nodes");
         String authorizer = inForce.getOrDefault("authorizer.class.name", "");
         add("authorizer.class.name", ConfigType.STRING, authorizer, authorizer.isEmpty() ? ConfigSource.DEFAULT_CONFIG : ConfigSource.STATIC_BROKER_CONFIG,
                 "Set if ACLs are enforced, empty otherwise");

@@ -9,6 +9,7 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
 import io.millrace.broker.metadata.NodeImage;
+import io.millrace.broker.metadata.NodeMode;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.settings.HostPort;
@@ -163,6 +164,11 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 node.id(),
                 address,
                 !node.fenced() && (node.id() != metadata.self().id() || mayLead.getAsBoolean()));
+    }
+
+    @Override
+    public Set<Integer> drainingNodes() {
+        return NodeMode.draining(metadata.image());
     }
 
     @Override

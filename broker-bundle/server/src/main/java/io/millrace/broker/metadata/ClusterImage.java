@@ -126,7 +126,7 @@ public final class ClusterImage {
             case MetadataRecord.ProducerIdsTaken taken -> with(nodes.withNextProducerId(taken.next()));
             case MetadataRecord.MetadataVersionSet set -> with(nodes.withMetadataVersion(set.version()));
             case MetadataRecord.PartitionSet set -> withPartitions(List.of(set));
-            case MetadataRecord.ValueSet set -> new ClusterImage(starts, topics, quotas, resources, nodes, partitions, values.with(set));
+            case MetadataRecord.ValueSet set -> withValues(List.of(set));
             case MetadataRecord.ReplicationFixed fixed ->
                     new ClusterImage(starts, topics, quotas, resources, nodes, partitions.withFixed(topics.existing(fixed.topic()).id()), values);
         };
@@ -136,15 +136,23 @@ public final class ClusterImage {
     public ClusterImage with(List<MetadataRecord> records) {
         ClusterImage image = this;
         List<MetadataRecord.PartitionSet> sets = new ArrayList<>();
+        List<MetadataRecord.ValueSet> valueSets = new ArrayList<>();
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.PartitionSet set) {
                 sets.add(set);
+            } else if (record instanceof MetadataRecord.ValueSet set) {
+                // No other record depends on a value.
+                valueSets.add(set);
             } else {
                 image = image.withPartitions(sets).with(record);
                 sets.clear();
             }
         }
-        return image.withPartitions(sets);
+        return image.withPartitions(sets).withValues(valueSets);
+    }
+
+    private ClusterImage withValues(List<MetadataRecord.ValueSet> sets) {
+        return sets.isEmpty() ? this : new ClusterImage(starts, topics, quotas, resources, nodes, partitions, values.with(sets));
     }
 
     private ClusterImage withPartitions(List<MetadataRecord.PartitionSet> sets) {

@@ -1,8 +1,10 @@
 package io.millrace.broker.metadata;
 
 import io.millrace.broker.metadata.NodeImage.Address;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -73,6 +75,16 @@ public sealed interface MetadataRecord {
      * @param value null if there is nothing of that name any more
      */
     record ValueSet(String kind, String name, byte[] value) implements MetadataRecord {
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof ValueSet set && kind.equals(set.kind) && name.equals(set.name) && Arrays.equals(value, set.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(kind, name, Arrays.hashCode(value));
+        }
     }
 
     /** Whoever created the topic chose how many replicas it has, so that does not follow the number of nodes. */

@@ -1,6 +1,7 @@
 package io.millrace.broker.metadata;
 
 import io.millrace.broker.config.SchemaValidationKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -41,6 +42,11 @@ public final class MetadataVersion {
         return image.nodes().isEmpty() ? LATEST : image.nodes().metadataVersion();
     }
 
+    /** Returns whether the cluster may use the balancer's records and requests. False on a standalone node. */
+    public static boolean isBalancing(ClusterImage image) {
+        return image.nodes().metadataVersion() >= BALANCING_AND_GROUPS;
+    }
+
     /** @throws InvalidConfigurationException if a node of the cluster may not know one of the topic settings */
     static void checkTopicConfig(ClusterImage image, Map<String, String> config) {
         short version = image.nodes().metadataVersion();
@@ -53,7 +59,7 @@ public final class MetadataVersion {
     }
 
     /**
-     * Returns the record that raises the version to what all nodes support, including stopped ones; none if the version
+     * Returns the records that raise the version to what all nodes support, including stopped ones; none if the version
      * is already that high.
      */
     public static List<MetadataRecord> upgrade(ClusterImage image) {
@@ -62,8 +68,13 @@ public final class MetadataVersion {
                 .min()
                 .orElse(INITIAL);
         short next = (short) Math.min(common, LATEST);
-        return next > image.nodes().metadataVersion()
-                ? List.of(new MetadataRecord.MetadataVersionSet(next))
-                : List.of();
+        if (next <= image.nodes().metadataVersion()) {
+            return List.of();
+        }
+        List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.MetadataVersionSet(next)));
+        if (next >= BALANCING_AND_GROUPS && !isBalancing(image)) {
+            records.addAll(PinnedPartitions.beforeUpgrade(image));
+        }
+        return records;
     }
 }

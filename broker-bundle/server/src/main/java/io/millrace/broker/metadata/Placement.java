@@ -6,12 +6,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
- * Replica placement. Each new replica goes to the node with the fewest replicas. Each preferred leader goes to the node
- * that leads the fewest of the new partitions, then the fewest overall.
+ * Replica placement. Each new replica goes to the rack with the fewest replicas of its partition, and there to the node
+ * with the fewest replicas. Each preferred leader goes to the node that leads the fewest of the new partitions, then
+ * the fewest overall. A node in maintenance is the last choice, and one that is being decommissioned gets nothing.
  */
 public final class Placement {
 
@@ -20,8 +22,13 @@ public final class Placement {
     /** The number of preferred leaders per node among the newly placed partitions. */
     private final Map<Integer, Integer> placed = new HashMap<>();
 
+    private final ClusterNodes nodes;
+    private final Set<Integer> draining;
+
     private Placement(ClusterImage image) {
-        for (int node : image.nodes().live()) {
+        this.nodes = image.nodes();
+        this.draining = NodeMode.draining(image);
+        for (int node : liveNodes(image)) {
             replicas.put(node, 0);
             preferred.put(node, 0);
         }
@@ -30,6 +37,15 @@ public final class Placement {
                 count(image.partition(topic, partition).replicas());
             }
         }
+    }
+
+    /** Returns the live nodes that may get replicas. */
+    public static List<Integer> liveNodes(ClusterImage image) {
+        return staying(image).filter(node -> !node.fenced()).map(NodeImage::id).toList();
+    }
+
+    private static Stream<NodeImage> staying(ClusterImage image) {
+        return image.nodes().all().stream().filter(node -> NodeMode.of(image, node.id()) != NodeMode.DECOMMISSIONING);
     }
 
     /**
@@ -41,17 +57,15 @@ public final class Placement {
      * @throws InvalidReplicationFactorException if there are too few nodes, or none is live
      */
     public static List<PartitionState> place(ClusterImage image, int partitions, int requestedFactor) {
-        int all = image.nodes().all().size();
-        int live = image.nodes().live().size();
+        int all = (int) staying(image).count();
+        int live = liveNodes(image).size();
         int factor = requestedFactor == Replication.BY_CLUSTER_SIZE ? Replication.defaultFactor(all) : requestedFactor;
         if (factor < 1 || factor > all || live == 0) {
             throw new InvalidReplicationFactorException("a replication factor of " + factor
                     + " needs as many nodes; the cluster has " + all + ", of which " + live + " are running");
         }
-        List<Integer> fenced = new ArrayList<>(image.nodes().all().stream()
-                .filter(NodeImage::fenced)
-                .map(NodeImage::id)
-                .toList());
+        List<Integer> fenced = new ArrayList<>(
+                staying(image).filter(NodeImage::fenced).map(NodeImage::id).toList());
         Placement placement = new Placement(image);
         List<PartitionState> placed = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
@@ -108,15 +122,29 @@ public final class Placement {
         return chosen;
     }
 
-    private int leastLoaded(List<Integer> excluded, Comparator<Integer> load) {
+    private int leastLoaded(List<Integer> chosen, Comparator<Integer> load) {
         return replicas.keySet().stream()
-                .filter(node -> !excluded.contains(node))
-                .min(load.thenComparing(Comparator.naturalOrder()))
+                .filter(node -> !chosen.contains(node))
+                .min(Comparator.<Integer, Boolean>comparing(draining::contains)
+                        .thenComparingLong(node -> inSameRack(node, chosen))
+                        .thenComparing(load)
+                        .thenComparing(Comparator.naturalOrder()))
                 .orElseThrow();
     }
 
-    private void count(List<Integer> nodes) {
-        preferred.computeIfPresent(nodes.getFirst(), (_, count) -> count + 1);
-        nodes.forEach(node -> replicas.computeIfPresent(node, (_, count) -> count + 1));
+    private long inSameRack(int node, List<Integer> others) {
+        String rack = rack(node);
+        return rack == null
+                ? 0
+                : others.stream().filter(other -> rack.equals(rack(other))).count();
+    }
+
+    private String rack(int node) {
+        return nodes.node(node).map(NodeImage::rack).orElse(null);
+    }
+
+    private void count(List<Integer> assigned) {
+        preferred.computeIfPresent(assigned.getFirst(), (_, count) -> count + 1);
+        assigned.forEach(node -> replicas.computeIfPresent(node, (_, count) -> count + 1));
     }
 }

@@ -22,15 +22,26 @@ public final class SharedValues {
         return Collections.unmodifiableMap(byKind.getOrDefault(kind, new TreeMap<>()));
     }
 
-    SharedValues with(MetadataRecord.ValueSet set) {
-        TreeMap<String, byte[]> values = new TreeMap<>(of(set.kind()));
-        if (set.value() == null) {
-            values.remove(set.name());
-        } else {
-            values.put(set.name(), set.value());
+    /** Returns null if there is no such value. */
+    public byte[] get(String kind, String name) {
+        TreeMap<String, byte[]> values = byKind.get(kind);
+        return values == null ? null : values.get(name);
+    }
+
+    /** Applies many changes at once, and copies each kind only once. */
+    SharedValues with(List<MetadataRecord.ValueSet> sets) {
+        Map<String, TreeMap<String, byte[]>> copied = new TreeMap<>();
+        for (MetadataRecord.ValueSet set : sets) {
+            TreeMap<String, byte[]> values = copied.computeIfAbsent(
+                    set.kind(), kind -> new TreeMap<>(byKind.getOrDefault(kind, new TreeMap<>())));
+            if (set.value() == null) {
+                values.remove(set.name());
+            } else {
+                values.put(set.name(), set.value());
+            }
         }
         Map<String, TreeMap<String, byte[]>> changed = new TreeMap<>(byKind);
-        changed.put(set.kind(), values);
+        changed.putAll(copied);
         return new SharedValues(changed);
     }
 

@@ -66,9 +66,9 @@ public final class TopicChanges {
         }
     }
 
-    /** Like {@link #create(String, int, List, boolean, Map)}, with the default replication factor. */
+    /** Like {@link #create(String, int, List, boolean, boolean, Map)}, with the default replication factor. */
     public TopicImage create(String name, int partitions, Map<String, String> config) {
-        return create(name, partitions, place(partitions, Replication.BY_CLUSTER_SIZE), false, config);
+        return create(name, partitions, place(partitions, Replication.BY_CLUSTER_SIZE), false, false, config);
     }
 
     /**
@@ -76,9 +76,15 @@ public final class TopicChanges {
      *
      * @param placed the result of {@link #place}
      * @param fixed whether the replication factor stays the same when nodes join
+     * @param pinned whether the client has chosen the replicas
      */
     public TopicImage create(
-            String name, int partitions, List<PartitionState> placed, boolean fixed, Map<String, String> config) {
+            String name,
+            int partitions,
+            List<PartitionState> placed,
+            boolean fixed,
+            boolean pinned,
+            Map<String, String> config) {
         return writer.change(image -> {
             TopicRules.checkNew(image, name, partitions);
             Map<String, String> checked = checkConfig(config);
@@ -94,6 +100,9 @@ public final class TopicChanges {
             if (fixed && !image.nodes().isEmpty()) {
                 records.add(new MetadataRecord.ReplicationFixed(id));
             }
+            if (pinned) {
+                records.addAll(PinnedPartitions.pin(image, id, 0, partitions));
+            }
             writer.commit(image, records);
             LOG.info("topic {} created with {} partitions, id {}", name, partitions, id);
             return existing(writer.image(), id);
@@ -105,23 +114,26 @@ public final class TopicChanges {
      *
      * @param count the new total number of partitions
      * @param placed the result of {@link #place} for the new partitions
+     * @param pinned whether the client has chosen their replicas
      */
-    public void addPartitions(Uuid id, int count, List<PartitionState> placed) {
+    public void addPartitions(Uuid id, int count, List<PartitionState> placed, boolean pinned) {
         writer.change(image -> {
             TopicImage before = existing(image, id);
             TopicRules.checkPartitions(before, count);
             store.checkSpace();
-            writer.commit(
-                    image,
-                    with(
-                            new MetadataRecord.PartitionsAdded(id, count),
-                            id,
-                            before.partitions(),
-                            adjustPlacement(
-                                    image,
-                                    placed,
-                                    count - before.partitions(),
-                                    image.partition(before, 0).replicas().size())));
+            List<MetadataRecord> records = with(
+                    new MetadataRecord.PartitionsAdded(id, count),
+                    id,
+                    before.partitions(),
+                    adjustPlacement(
+                            image,
+                            placed,
+                            count - before.partitions(),
+                            image.partition(before, 0).replicas().size()));
+            if (pinned) {
+                records.addAll(PinnedPartitions.pin(image, id, before.partitions(), count));
+            }
+            writer.commit(image, records);
             LOG.info("topic {} has {} partitions now", before.name(), count);
             return null;
         });
@@ -130,7 +142,9 @@ public final class TopicChanges {
     public void delete(Uuid id) {
         writer.change(image -> {
             TopicImage topic = existing(image, id);
-            writer.commit(image, List.of(new MetadataRecord.TopicDeleted(id)));
+            List<MetadataRecord> records = new ArrayList<>(PinnedPartitions.unpin(image, id));
+            records.add(new MetadataRecord.TopicDeleted(id));
+            writer.commit(image, records);
             LOG.info("topic {} deleted, id {}", topic.name(), id);
             return null;
         });

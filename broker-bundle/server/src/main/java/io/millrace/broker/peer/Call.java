@@ -21,7 +21,9 @@ public enum Call {
     /** A keep-alive probe. */
     PING(6),
     /** Asks where the node's logs of some offline partitions end. Sent from metadata version 1 on. */
-    LOG_INFO(7);
+    LOG_INFO(7),
+    /** Asks for the size of the node's logs and its free space. Sent from metadata version 3 on. */
+    DISK_USAGE(20);
 
     private static final Call[] ALL = values();
     private final byte number;

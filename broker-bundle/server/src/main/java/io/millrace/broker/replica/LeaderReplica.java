@@ -169,6 +169,15 @@ final class LeaderReplica implements CommitTracker {
         due.forEach(Runnable::run);
     }
 
+    boolean countsForHighWatermark(int follower) {
+        lock.lock();
+        try {
+            return state.countsForHighWatermark(follower, clock.getAsLong());
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns the state that is sent to a follower along with the records. */
     FetchResult fetchResult(EpochEnd diverging) {
         lock.lock();

@@ -305,6 +305,12 @@ public final class LeaderState {
         highWatermark = Math.max(highWatermark, stable >= awaited ? replicated : stable);
     }
 
+    /** Returns whether commits wait for the follower. */
+    boolean countsForHighWatermark(int replica, long now) {
+        FollowerProgress progress = followers.get(replica);
+        return progress != null && countsForHighWatermark(replica, progress, now);
+    }
+
     /**
      * A follower that is about to join the ISR also counts. Otherwise it would never catch up with the others' commits.
      */

@@ -37,6 +37,7 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
     private final Dialer dialer;
     private final IsrUpdater isrUpdater;
     private final ReplicationThrottle throttle;
+    private final MoveThrottle moveThrottle;
     private final Map<PartitionId, LeaderReplica> leaderReplicas = new ConcurrentHashMap<>();
     private final ReplicaRepair repair;
     private final Scrubber scrubber;
@@ -64,11 +65,16 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
         PeerStream connect(int node) throws IOException;
     }
 
-    /** @param scrubBytesPerSecond the rate of background CRC checks; 0 disables them */
-    public ReplicaManager(int self, Images images, Dialer dialer, LongSupplier scrubBytesPerSecond) {
+    /**
+     * @param scrubBytesPerSecond the rate of background CRC checks; 0 disables them
+     * @param moveBytesPerSecond the rate of the copies that the balancer starts
+     */
+    public ReplicaManager(
+            int self, Images images, Dialer dialer, LongSupplier scrubBytesPerSecond, LongSupplier moveBytesPerSecond) {
         this.self = self;
         this.dialer = dialer;
         this.throttle = new ReplicationThrottle(self, images::image);
+        this.moveThrottle = new MoveThrottle(self, images::image, moveBytesPerSecond);
         this.isrUpdater = new IsrUpdater(self, images, leaderReplicas::values);
         this.repair = new ReplicaRepair(self, images, logs.values());
         this.scrubber = new Scrubber(() -> List.copyOf(replicated.values()), scrubBytesPerSecond);
@@ -264,7 +270,7 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
 
     /** Replicates to a follower until the connection closes. */
     public void replicateTo(Hello follower, PeerStream stream) throws IOException {
-        new ReplicaSender(follower, stream, leaderReplicas::get, throttle).serve();
+        new ReplicaSender(follower, stream, leaderReplicas::get, throttle, moveThrottle).serve();
     }
 
     @Override

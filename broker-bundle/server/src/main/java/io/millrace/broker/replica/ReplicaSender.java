@@ -48,6 +48,7 @@ final class ReplicaSender {
     private final PeerStream stream;
     private final Function<PartitionId, LeaderReplica> leaders;
     private final ReplicationThrottle throttle;
+    private final MoveThrottle moveThrottle;
     private final LeaderReplica.Listener listener = this::markReady;
     /** Partitions with a scheduled throttle check. Without this set, each append would start another waiting thread. */
     private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
@@ -71,11 +72,13 @@ final class ReplicaSender {
             Hello follower,
             PeerStream stream,
             Function<PartitionId, LeaderReplica> leaders,
-            ReplicationThrottle throttle) {
+            ReplicationThrottle throttle,
+            MoveThrottle moveThrottle) {
         this.follower = follower;
         this.stream = stream;
         this.leaders = leaders;
         this.throttle = throttle;
+        this.moveThrottle = moveThrottle;
     }
 
     /** Blocks until the connection closes. */
@@ -233,7 +236,7 @@ final class ReplicaSender {
                 continue;
             }
             recordProgress(leader, cursor.progress());
-            long delayMs = throttle.delayMs(entry.getKey(), follower.node(), now());
+            long delayMs = delayMs(entry.getKey(), leader);
             if (delayMs > 0) {
                 if (throttled.add(entry.getKey())) {
                     markReadyAfter(entry.getKey(), Math.min(delayMs, MAX_THROTTLE_MS));
@@ -259,6 +262,8 @@ final class ReplicaSender {
                         all.add(records);
                         bytes += records.sizeInBytes();
                         throttle.recordSent(entry.getKey(), follower.node(), records.sizeInBytes(), now());
+                        moveThrottle.recordSent(
+                                entry.getKey(), follower.node(), records.sizeInBytes(), leader.log()::size, now());
                     }
                 }
             } catch (ApiException e) {
@@ -270,6 +275,13 @@ final class ReplicaSender {
             }
         }
         return new Prepared(new ReplicateRequest(sentSequence + 1, parts), all, bytes);
+    }
+
+    private long delayMs(PartitionId partition, LeaderReplica leader) {
+        long moveDelayMs = moveThrottle.delayMs(partition, follower.node(), now());
+        // Producers already wait for a follower that is about to join the ISR.
+        boolean isExempt = moveDelayMs > 0 && leader.countsForHighWatermark(follower.node());
+        return Math.max(isExempt ? 0 : moveDelayMs, throttle.delayMs(partition, follower.node(), now()));
     }
 
     /**

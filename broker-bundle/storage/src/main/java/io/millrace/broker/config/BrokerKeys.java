@@ -24,6 +24,7 @@ public final class BrokerKeys {
             "producer.id.expiration.ms", "log.cleaner.threads", "log.cleaner.backoff.ms", "log.cleaner.dedupe.buffer.size", "log.cleaner.io.buffer.load.factor",
             "log.cleaner.io.buffer.size", "log.cleaner.io.max.bytes.per.second", "transaction.partition.verification.enable",
             "replica.alter.log.dirs.io.max.bytes.per.second", "log.scrub.bytes.per.second", "cordoned.log.dirs",
+            "balancer.enable", "balancer.delay.ms", "balancer.heal.after.ms", "balancer.bytes.per.second",
             // Tools set them for a reassignment and remove them after it.
             "leader.replication.throttled.rate", "follower.replication.throttled.rate");
 
@@ -52,6 +53,9 @@ public final class BrokerKeys {
             Map.entry("leader.replication.throttled.rate", Allowed.atLeast(0)),
             Map.entry("follower.replication.throttled.rate", Allowed.atLeast(0)),
             Map.entry("log.scrub.bytes.per.second", Allowed.atLeast(0)),
+            Map.entry("balancer.delay.ms", Allowed.atLeast(0)),
+            Map.entry("balancer.heal.after.ms", Allowed.atLeast(-1)),
+            Map.entry("balancer.bytes.per.second", Allowed.atLeast(1)),
             Map.entry("replica.alter.log.dirs.io.max.bytes.per.second", Allowed.atLeast(1)));
 
     private static final Map<String, ConfigKey> KEYS = load();
@@ -78,7 +82,8 @@ public final class BrokerKeys {
             Allowed allowed = property != null ? property.allowed() : BOUNDS.getOrDefault(name, GroupNodeKeys.allowed(name));
             String usual = parts[1].strip();
             // Of the others, an empty text is a value, too.
-            boolean isNothing = usual.isEmpty() && (type == Type.INT || type == Type.LONG || type == Type.DOUBLE || type == Type.PASSWORD || parts[0].strip().equals("path"));
+            boolean isNothing = usual.isEmpty() && (type == Type.INT || type == Type.LONG || type == Type.DOUBLE || type == Type.PASSWORD || parts[0].strip().equals("path")
+                    || name.equals("broker.rack"));
             keys.put(name, ConfigKey.of(name, type, isNothing ? null : usual, allowed, parts[2].strip()));
         }
         return keys;

@@ -89,7 +89,8 @@ class KafkaKeysTest {
     @Test
     void onlyWhatKafkaCallsDynamicIsDynamic() {
         Set<String> kafka = KafkaFacts.read("dynamic-broker-configs.txt").stream().map(key -> key[0].split(" ")[0]).collect(Collectors.toSet());
-        kafka.addAll(Set.of("log.write.caching", "log.scrub.bytes.per.second"));
+        kafka.addAll(Set.of("log.write.caching", "log.scrub.bytes.per.second",
+                "balancer.enable", "balancer.delay.ms", "balancer.heal.after.ms", "balancer.bytes.per.second"));
         assertThat(BrokerKeys.all().stream().map(ConfigKey::name).filter(BrokerKeys::isDynamic)
                 .map(name -> name.replace("listener.name.plaintext.", ""))).isNotEmpty().isSubsetOf(kafka);
     }

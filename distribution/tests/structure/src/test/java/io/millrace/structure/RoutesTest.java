@@ -79,6 +79,7 @@ class RoutesTest {
                 .as("REST resources; add permissions for the routes of a new one, and list it here")
                 .containsExactly(
                         "ClusterJobsResource",
+                        "ClusterResource",
                         "ConnectRest",
                         "Doorkeeper",
                         "LazyRegistry",

@@ -2,11 +2,14 @@ package io.millrace.broker.replica.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.metadata.ReplicaMove.Reason;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,19 @@ class ReplicationSimulationTest {
                         .anyMatch(seed ->
                                 ReplicationSimulation.run(seed, defect, null).isPresent()))
                 .isTrue();
+    }
+
+    @Test
+    void theBalancerMovesReplicasDuringTheFaults() {
+        Set<Reason> missing = EnumSet.of(Reason.HEALING, Reason.DECOMMISSION, Reason.REPLICA_COUNT);
+        for (long seed = 0; seed < 400 && !missing.isEmpty(); seed++) {
+            SimulatedCluster cluster = new SimulatedCluster(seed, Defect.NONE, null);
+            if (cluster.balancer != null) {
+                cluster.run();
+                missing.removeAll(cluster.balancer.reasons);
+            }
+        }
+        assertThat(missing).isEmpty();
     }
 
     @Test

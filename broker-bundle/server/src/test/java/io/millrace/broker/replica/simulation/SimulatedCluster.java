@@ -31,6 +31,9 @@ final class SimulatedCluster {
     /** {@code replica.lag.time.max.ms}. Messages can be delayed for longer than this. */
     final long maxLagMs;
 
+    /** Null in runs without one. */
+    final SimulatedBalancer balancer;
+
     private final List<String> trace;
     private final List<ClientHistory> histories = new ArrayList<>();
     private final List<Invariant> invariants = List.of(
@@ -67,6 +70,10 @@ final class SimulatedCluster {
         this.operator = seed % 2 == 0 ? null : new Operator(this, new Random(new SplittableRandom(seed).nextLong()));
         this.faultRandom = new Random(new SplittableRandom(~seed).nextLong());
         this.mixedReleases = faultRandom.nextInt(5) == 0;
+        // With three nodes no replica can move. The search for defects keeps its seeds by running without it.
+        this.balancer = nodes > REPLICAS && defect == Defect.NONE && seed % 8 != 0
+                ? new SimulatedBalancer(this, new Random(new SplittableRandom(-seed).nextLong()))
+                : null;
         this.network = new Network(scheduler, random, nodes);
         this.quorum = new SimulatedQuorum(this);
         for (int partition = 0; partition < partitions; partition++) {
@@ -93,6 +100,9 @@ final class SimulatedCluster {
         Faults faults = new Faults(this);
         clients.start();
         faults.start();
+        if (balancer != null) {
+            balancer.start();
+        }
         if (operator != null) {
             operator.start();
         }
