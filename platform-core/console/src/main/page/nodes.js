@@ -2,6 +2,7 @@
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {Chart} from './chart.js';
+import {balancing, nodeTable} from './cluster.js';
 import {Rates, count, duration, size} from './figures.js';
 import {get} from './platform.js';
 import {table} from './table.js';
@@ -9,14 +10,6 @@ import {View, state, breadcrumbs} from './view.js';
 
 const usedFraction = disk => disk.total > 0 ? 1 - disk.free / disk.total : null;
 
-const NODE_COLUMNS = [
-  {title: 'Node', kind: 'number', value: node => node.id},
-  {title: 'State', value: node => node.live ? 'OK' : 'DOWN',
-    cell: node => html`${state(node.live ? 'OK' : 'DOWN')} ${node.gone_since ? `since ${new Date(node.gone_since).toLocaleString()}` : ''}`},
-  {title: 'Kafka address', value: node => node.kafka},
-  {title: 'Leader count', kind: 'number', hint: 'Partitions that this node leads', value: node => node.leads, cell: node => count(node.leads)},
-  {title: 'Roles', value: node => node.duties?.join(', ')},
-];
 const DISK_COLUMNS = [
   {title: 'Node', kind: 'number', value: disk => disk.node},
   {title: 'Directory', kind: 'long', value: disk => disk.path},
@@ -30,6 +23,8 @@ export class Nodes extends View {
   #rates = new Rates();
   #status = null;
   #metrics = null;
+  #details = [];
+  #moves = null;
   #charts = {
     records: new Chart('Messages in per second', ['messages'], count),
     bytes: new Chart('Bytes per second', ['in', 'out'], size),
@@ -41,6 +36,9 @@ export class Nodes extends View {
     super();
     this.watch(async () => {
       this.#status = await get('status');
+      if (this.#status.nodes && this.#metrics?.external === false) {
+        [{nodes: this.#details}, this.#moves] = await Promise.all([get('cluster/nodes'), get('cluster/moves')]);
+      }
     });
     this.watch(async () => {
       const metrics = await get('console/data/node');
@@ -75,7 +73,8 @@ export class Nodes extends View {
   }
 
   #nodes({nodes, partitions}) {
-    return html`${table(NODE_COLUMNS, nodes)}
-      ${partitions ? html`<p class="hint">${count(partitions.all)} partitions: ${count(partitions.lacking_replicas)} under-replicated, ${count(partitions.without_leader)} offline.</p>` : nothing}`;
+    return html`${nodeTable(nodes, this.#details)}
+      ${partitions ? html`<p class="hint">${count(partitions.all)} partitions: ${count(partitions.lacking_replicas)} under-replicated, ${count(partitions.without_leader)} offline.</p>` : nothing}
+      ${this.#moves === null ? nothing : balancing(this.#moves)}`;
   }
 }

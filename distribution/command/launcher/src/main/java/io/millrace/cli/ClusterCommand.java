@@ -7,8 +7,17 @@ import picocli.CommandLine.Command;
         name = "cluster",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ClusterWait.class, ClusterElect.class, ClusterRecover.class},
-        description = "Recover offline partitions, or a cluster that has lost its quorum.")
+        subcommands = {
+            ClusterNodes.class,
+            ClusterDecommission.class,
+            ClusterMaintenance.class,
+            ClusterRebalance.class,
+            ClusterMoves.class,
+            ClusterWait.class,
+            ClusterElect.class,
+            ClusterRecover.class
+        },
+        description = "List, remove, balance or recover the nodes of a cluster.")
 final class ClusterCommand implements Runnable {
 
     @CommandLine.Spec

@@ -132,8 +132,7 @@ public final class ClusterStatus implements HealthCheck {
                                                 : " since " + offlineSince(cluster, node))
                                         + "; restart it with its data directory"
                                         + (hasQuorum
-                                                ? ", or remove it permanently with Kafka's 'kafka-cluster unregister"
-                                                        + " --id "
+                                                ? ", or remove it permanently with 'millrace cluster decommission "
                                                         + node.id() + "'"
                                                 : "")));
             }
