@@ -63,6 +63,10 @@ final class Arguments {
         return call.argument(index).type();
     }
 
+    SqlType resultType() {
+        return call.type();
+    }
+
     String text(int index) {
         return (String) values[index];
     }

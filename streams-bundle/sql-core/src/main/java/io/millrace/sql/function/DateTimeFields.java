@@ -37,6 +37,9 @@ final class DateTimeFields {
 
     private static String unit(String name, boolean extracting) {
         String lower = Identifiers.lowerCase(name);
+        if (!extracting && lower.startsWith("timezone")) {
+            throw SqlException.unsupported("truncating to the unit \"" + name + "\"");
+        }
         String unit = extracting && OTHER_FIELDS.contains(lower) ? lower : IntervalText.unit(lower);
         if (unit == null) {
             throw SqlState.INVALID_PARAMETER_VALUE.error("unit \"" + name + "\" not recognized");

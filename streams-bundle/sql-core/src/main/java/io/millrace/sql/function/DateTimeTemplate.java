@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A template of {@code to_char}, {@code to_date} and {@code to_timestamp}, such as {@code YYYY-MM-DD HH24:MI}. */
 final class DateTimeTemplate {
@@ -119,7 +120,9 @@ final class DateTimeTemplate {
             }
             at += width;
         }
-        if (at < text.length() || !fields.containsKey("YYYY")) {
+        if (at < text.length()
+                || !fields.containsKey("YYYY")
+                || Stream.of("YYYY", "MM", "DD").anyMatch(field -> fields.getOrDefault(field, 1) == 0)) {
             throw mismatch(text);
         }
         int hour = fields.getOrDefault("HH24", 0);
@@ -137,7 +140,7 @@ final class DateTimeTemplate {
     }
 
     private static SqlException mismatch(String text) {
-        return SqlState.INVALID_DATETIME_FORMAT.error(
-                "\"" + text + "\" does not have exactly the form of the template");
+        return SqlException.unsupported(
+                "reading \"" + text + "\", which does not have exactly the form of the template,");
     }
 }

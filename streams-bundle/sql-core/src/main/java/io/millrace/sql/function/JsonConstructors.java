@@ -103,9 +103,11 @@ final class JsonConstructors {
         };
     }
 
-    static String key(SqlType type, Object value, ZoneId zone) {
+    /** PostgreSQL reports a NULL key with one code for json and with another for jsonb. */
+    static String key(SqlType type, Object value, ZoneId zone, SqlType result) {
+        SqlState ifNull = result.is(Kind.JSONB) ? SqlState.INVALID_PARAMETER_VALUE : SqlState.NULL_VALUE_NOT_ALLOWED;
         if (value == null) {
-            throw SqlState.NULL_VALUE_NOT_ALLOWED.error("null value not allowed for object key");
+            throw ifNull.error("null value not allowed for object key");
         }
         if (type.array() || type.is(Kind.JSON) || type.is(Kind.JSONB)) {
             throw SqlState.INVALID_PARAMETER_VALUE.error("key value must be scalar, not array, composite, or json");
@@ -120,7 +122,7 @@ final class JsonConstructors {
         }
         StringJoiner out = new StringJoiner(comma, "{", "}");
         for (int i = 0; i < in.count(); i += 2) {
-            Values.checkLength(out.add(key(in.type(i), in.get(i), in.zone()) + colon + json(in, i + 1))
+            Values.checkLength(out.add(key(in.type(i), in.get(i), in.zone(), in.resultType()) + colon + json(in, i + 1))
                     .length());
         }
         return out.toString();

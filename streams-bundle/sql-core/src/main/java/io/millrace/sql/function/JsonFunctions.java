@@ -7,6 +7,7 @@ import io.millrace.sql.type.SqlState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Reads parts of json and jsonb values. Parts of a json value keep their original text. */
 final class JsonFunctions {
@@ -91,21 +92,36 @@ final class JsonFunctions {
     }
 
     private static Object path(Object json, List<?> path) {
-        Object node = json;
-        for (Object step : path) {
-            if (node == null || step == null) {
-                return null;
-            }
-            boolean array = node instanceof Jsonb(Object root)
-                    ? root instanceof List
-                    : ((String) node).stripLeading().startsWith("[");
-            node = child(node, array ? position((String) step) : step);
+        if (json == null || (!path.isEmpty() && path.getFirst() == null)) {
+            return null;
         }
-        return node instanceof String verbatim ? verbatim.strip() : node;
+        if (path.isEmpty()) {
+            // PostgreSQL keeps the white space before a scalar.
+            return json instanceof String text
+                    ? ("[{".indexOf(text.strip().charAt(0)) < 0 ? text.stripTrailing() : text.strip())
+                    : json;
+        }
+        List<?> rest = path.subList(1, path.size());
+        List<Map.Entry<String, String>> members = json instanceof String text ? JsonReader.members(text) : null;
+        if (members != null) {
+            // Of duplicate keys, the last one that has the rest of the path counts.
+            return members.reversed().stream()
+                    .filter(member -> member.getKey().equals(path.getFirst()))
+                    .map(member -> path(member.getValue(), rest))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+        }
+        boolean array = json instanceof Jsonb(Object root)
+                ? root instanceof List
+                : ((String) json).stripLeading().startsWith("[");
+        return path(child(json, array ? position((String) path.getFirst()) : path.getFirst()), rest);
     }
 
     private static String text(Object json) {
-        if (json instanceof String verbatim && !verbatim.startsWith("\"") && !verbatim.equals("null")) {
+        if (json instanceof String verbatim
+                && !verbatim.stripLeading().startsWith("\"")
+                && !verbatim.strip().equals("null")) {
             return verbatim;
         }
         return switch (json == null ? null : parsed(json).root()) {

@@ -68,7 +68,7 @@ final class ListAccumulator implements Accumulator {
                 out.append(!object && type.array() && row[0] != null ? ", \n " : ", ");
             }
             if (object) {
-                out.append(JsonConstructors.key(call.arguments().getFirst().type(), row[0], zone))
+                out.append(JsonConstructors.key(call.arguments().getFirst().type(), row[0], zone, call.type()))
                         .append(" : ");
             }
             Values.checkLength(

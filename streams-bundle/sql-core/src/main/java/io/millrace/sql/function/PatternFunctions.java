@@ -22,9 +22,16 @@ final class PatternFunctions {
         test(routines, "~", in -> regex(in, "", false).isFoundIn(in.text(0)));
         test(routines, "~*", in -> regex(in, "i", false).isFoundIn(in.text(0)));
         routines.binary("like_escape(text,text) text", PatternFunctions::withBackslashEscapes);
+        routines.lenient(
+                "like_any(text,text[],text) bool",
+                in -> in.get(1) == null ? null : likeAny(in.text(0), in.list(1), in.text(2, "~~")));
         routines.strict(
                 "substring(text,text) text",
                 in -> firstMatch(in, "") instanceof List<?> groups ? groups.getFirst() : null);
+        // Declared so that untyped constants choose this overload, as in PostgreSQL.
+        routines.strict("substring(text,text,text) text", _ -> {
+            throw SqlException.unsupported("substring with a SIMILAR TO pattern");
+        });
         for (String flags : List.of(") ", ",text) ")) {
             routines.strict(
                     "similar_to_escape(text" + flags + "text", in -> similarToRegex(in.text(0), in.text(1, "\\")));
@@ -49,6 +56,24 @@ final class PatternFunctions {
     private static boolean like(Arguments in, UnaryOperator<String> fold) {
         return in.cached(LikePattern.class, List.of(in.text(1)), () -> new LikePattern(fold.apply(in.text(1))))
                 .matches(fold.apply(in.text(0)));
+    }
+
+    /** @param operator one of the four LIKE operators */
+    private static Object likeAny(String text, List<?> patterns, String operator) {
+        if (operator == null) {
+            return null;
+        }
+        UnaryOperator<String> fold = operator.endsWith("*") ? Identifiers::lowerCase : UnaryOperator.identity();
+        Object result = false;
+        for (Object pattern : patterns) {
+            if (text == null || pattern == null) {
+                result = null;
+            } else if (new LikePattern(fold.apply((String) pattern)).matches(fold.apply(text))
+                    != operator.startsWith("!")) {
+                return true;
+            }
+        }
+        return result;
     }
 
     private static int escapeCharacter(String escape) {

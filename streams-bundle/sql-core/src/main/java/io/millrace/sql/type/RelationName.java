@@ -9,6 +9,11 @@ public record RelationName(String schema, String name) {
         return new RelationName(DEFAULT_SCHEMA, name);
     }
 
+    /** Whether this names one of PostgreSQL's system catalogs. */
+    public boolean isSystem() {
+        return schema.equals("pg_catalog") || schema.equals("information_schema");
+    }
+
     /** Returns the name for messages: unquoted, and without the default schema. */
     @Override
     public String toString() {

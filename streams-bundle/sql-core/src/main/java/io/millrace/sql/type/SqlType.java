@@ -141,6 +141,8 @@ public record SqlType(Kind kind, boolean array, int precision, int scale) {
             case "int" -> "int4";
             case "decimal", "dec" -> "numeric";
             case "float" -> "float8";
+            // Drivers compare pg_type.typinput with a regproc constant.
+            case "regproc" -> "name";
             default -> name;
         };
         return Arrays.stream(Kind.values())

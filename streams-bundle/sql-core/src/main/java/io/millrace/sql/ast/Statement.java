@@ -1,0 +1,113 @@
+package io.millrace.sql.ast;
+
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+
+/** A statement as written. Optional parts are null. Each {@code text} has its passwords masked. */
+public sealed interface Statement {
+
+    /** A statement that changes data or the catalog. */
+    sealed interface Change extends Statement {}
+
+    /** A statement that concerns only the session. */
+    sealed interface Control extends Statement {}
+
+    record Select(Query query) implements Statement {}
+
+    record Explain(Statement statement) implements Statement {}
+
+    record ExplainObject(ObjectKind kind, RelationName name) implements Statement {}
+
+    /** @param defaultText the text of the DEFAULT expression */
+    record ColumnDefinition(
+            String name, SqlType type, boolean notNull, Expression defaultValue, String defaultText, int position) {}
+
+    record Watermark(String column, Expression expression) {}
+
+    record Elements(List<ColumnDefinition> columns, List<String> primaryKey, Watermark watermark) {}
+
+    record CreateSource(
+            RelationName name,
+            boolean ifNotExists,
+            Elements elements,
+            String url,
+            String topic,
+            Map<String, String> options,
+            String text)
+            implements Change {}
+
+    record CreateTable(
+            RelationName name,
+            boolean ifNotExists,
+            Elements elements,
+            boolean appendOnly,
+            Map<String, String> options,
+            String text)
+            implements Change {}
+
+    record CreateView(
+            RelationName name, boolean orReplace, List<String> columns, Query query, String queryText, String text)
+            implements Change {}
+
+    record CreateMaterializedView(
+            RelationName name,
+            boolean ifNotExists,
+            List<String> columns,
+            Query query,
+            boolean emitOnWindowClose,
+            Map<String, String> options,
+            String queryText,
+            String text)
+            implements Change {}
+
+    record CreateSink(
+            RelationName name,
+            boolean ifNotExists,
+            From.Table from,
+            String url,
+            String table,
+            String topic,
+            Map<String, String> options,
+            String text)
+            implements Change {}
+
+    record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Change {}
+
+    /** @param query null for DEFAULT VALUES */
+    record Insert(From.Table table, List<String> columns, Query query) implements Change {}
+
+    record Update(From.Table table, Map<String, Expression> assignments, Expression where) implements Change {}
+
+    record Delete(From.Table table, Expression where, boolean truncate) implements Change {}
+
+    record Flush() implements Statement {}
+
+    record Subscribe(From.Table relation, Map<String, String> options) implements Statement {}
+
+    record Describe(From.Table relation) implements Statement {}
+
+    record ShowObjects(ObjectKind kind) implements Statement {}
+
+    record ShowCreate(ObjectKind kind, RelationName name) implements Statement {}
+
+    /** @param name null for all settings */
+    record ShowSetting(String name) implements Statement {}
+
+    /**
+     * @param name  null for all settings
+     * @param value null for the default
+     */
+    record SetSetting(String name, String value, String tag) implements Control {}
+
+    /** @param name null for all prepared statements */
+    record Deallocate(String name) implements Control {}
+
+    record Begin() implements Control {}
+
+    /** Sets a transaction mode that is in force anyway. */
+    record SetTransaction() implements Control {}
+
+    record EndTransaction(boolean commit) implements Control {}
+}

@@ -1,0 +1,146 @@
+package io.millrace.sql.bind;
+
+import io.millrace.sql.ast.From;
+import io.millrace.sql.ast.Query;
+import io.millrace.sql.ast.Statement;
+import io.millrace.sql.catalog.Command;
+import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.function.SessionInfo;
+import io.millrace.sql.optimize.Optimizer;
+import io.millrace.sql.plan.Plan;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlState;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Binds the statements of one session. Plans are optimized. Every error is a {@link SqlException}. */
+public final class Binder {
+
+    private final Function<RelationName, Optional<Relation>> catalog;
+    private final SessionInfo session;
+    private final Parameters parameters;
+
+    public Binder(Function<RelationName, Optional<Relation>> catalog, SessionInfo session, Parameters parameters) {
+        this.catalog = catalog;
+        this.session = session;
+        this.parameters = parameters;
+    }
+
+    private Binding binding(Binding.Mode mode) {
+        return new Binding(mode, catalog, session, mode == Binding.Mode.ONE_TIME ? parameters : Parameters.none());
+    }
+
+    public BoundQuery query(Query query) {
+        BoundQuery bound = new QueryBinder(binding(Binding.Mode.ONE_TIME)).bind(query);
+        return new BoundQuery(optimize(bound.plan()), bound.names());
+    }
+
+    /** A statement without its parameters' values is only described. */
+    private Plan optimize(Plan plan) {
+        return parameters.hasValues() ? Optimizer.oneTime(plan) : plan;
+    }
+
+    public Relation relation(From.Table table) {
+        return binding(Binding.Mode.ONE_TIME).relation(table);
+    }
+
+    /** Binds a statement that a backend executes. */
+    public Command command(Statement statement) {
+        Binding binding = binding(Binding.Mode.ONE_TIME);
+        return switch (statement) {
+            case Statement.CreateSource s ->
+                new Command.CreateSource(
+                        newName(s.name()),
+                        s.ifNotExists(),
+                        new TableBinder(binding(Binding.Mode.PLAIN_VIEW)).bind(s.elements()),
+                        s.url(),
+                        s.topic(),
+                        s.options(),
+                        s.text());
+            case Statement.CreateTable s ->
+                new Command.CreateTable(
+                        newName(s.name()),
+                        s.ifNotExists(),
+                        new TableBinder(binding(Binding.Mode.PLAIN_VIEW)).bind(s.elements()),
+                        s.appendOnly(),
+                        s.options(),
+                        s.text());
+            case Statement.CreateView s -> view(s);
+            case Statement.CreateMaterializedView s -> materializedView(s);
+            case Statement.CreateSink s ->
+                new Command.CreateSink(
+                        newName(s.name()),
+                        s.ifNotExists(),
+                        storedRelation(s.from()),
+                        s.url(),
+                        s.table(),
+                        s.topic(),
+                        s.options(),
+                        s.text());
+            case Statement.Drop s -> new Command.Drop(s.kind(), s.names(), s.ifExists(), s.cascade());
+            case Statement.Insert s -> new ModificationBinder(binding, s.table(), this::optimize).insert(s);
+            case Statement.Update s -> new ModificationBinder(binding, s.table(), this::optimize).update(s);
+            case Statement.Delete s -> new ModificationBinder(binding, s.table(), this::optimize).delete(s);
+            case Statement.Flush _ -> new Command.Flush();
+            case Statement.Subscribe s -> new Command.Subscribe(storedRelation(s.relation()), s.options());
+            case Statement.ShowObjects s -> new Command.ShowObjects(s.kind());
+            case Statement.ShowCreate s -> new Command.ShowCreate(s.kind(), s.name());
+            case Statement.ExplainObject s -> new Command.ExplainObject(s.kind(), s.name());
+            case Statement.Explain(Statement.CreateMaterializedView view) ->
+                new Command.Explain(materializedView(view));
+            default -> throw new IllegalArgumentException("not a command: " + statement.getClass());
+        };
+    }
+
+    private Relation storedRelation(From.Table table) {
+        Relation relation = relation(table);
+        if (relation.name().isSystem()) {
+            throw SqlState.WRONG_OBJECT_TYPE.error("\"" + relation.name() + "\" is a system catalog", table.position());
+        }
+        return relation;
+    }
+
+    /** An unqualified name that starts with pg_ could be hidden by a system catalog. */
+    private static RelationName newName(RelationName name) {
+        if (name.isSystem() || name.name().startsWith("pg_") || name.name().equals("information_schema")) {
+            throw SqlState.RESERVED_NAME.error("the name \"" + name + "\" is reserved for system catalogs");
+        }
+        return name;
+    }
+
+    private Command view(Statement.CreateView view) {
+        Binding binding = binding(Binding.Mode.PLAIN_VIEW);
+        List<Column> columns = TableBinder.checked(new QueryBinder(binding)
+                .bind(view.query())
+                .rename(view.columns())
+                .columns());
+        if (binding.dependencies.contains(view.name())) {
+            throw SqlState.INVALID_OBJECT_DEFINITION.error("view \"" + view.name() + "\" would read itself");
+        }
+        return new Command.CreateView(
+                newName(view.name()),
+                view.orReplace(),
+                columns,
+                view.queryText(),
+                List.copyOf(binding.dependencies),
+                view.text());
+    }
+
+    private Command.CreateMaterializedView materializedView(Statement.CreateMaterializedView view) {
+        Binding binding = binding(Binding.Mode.STREAMING);
+        BoundQuery query = new QueryBinder(binding).bind(view.query()).rename(view.columns());
+        Plan plan = binding.step(view.query().position(), () -> Optimizer.streaming(query.plan()));
+        return new Command.CreateMaterializedView(
+                newName(view.name()),
+                view.ifNotExists(),
+                TableBinder.checked(query.columns()),
+                plan,
+                view.emitOnWindowClose(),
+                view.options(),
+                view.queryText(),
+                List.copyOf(binding.dependencies),
+                view.text());
+    }
+}

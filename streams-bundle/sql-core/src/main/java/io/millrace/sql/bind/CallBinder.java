@@ -1,0 +1,208 @@
+package io.millrace.sql.bind;
+
+import io.millrace.sql.ast.Expression;
+import io.millrace.sql.function.Routine;
+import io.millrace.sql.function.Routines;
+import io.millrace.sql.plan.AggregateCall;
+import io.millrace.sql.plan.Expr;
+import io.millrace.sql.plan.Expr.Call;
+import io.millrace.sql.plan.Expr.Literal;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.plan.SortKey;
+import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.SqlType.Kind;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Binds one call of a function, an aggregate or a window function. */
+final class CallBinder {
+
+    static final String GROUPING = "grouping";
+    private static final Set<String> ORDERED_SET = Set.of("percentile_cont", "percentile_disc", "mode");
+    private static final Set<String> TAKES_ROW = Set.of("row_to_json", "to_json", "to_jsonb", "jsonb_agg");
+    private static final Set<String> COMPARES = Set.of(
+            "greatest", "least", "array_position", "array_positions", "array_remove", "array_replace", "min", "max");
+
+    private final ExpressionBinder expressions;
+    private final Binding binding;
+    private final Expression.Invocation call;
+    private final String name;
+
+    CallBinder(ExpressionBinder expressions, Expression.Invocation call) {
+        this.expressions = expressions;
+        this.binding = expressions.binding;
+        this.call = call;
+        this.name = call.name();
+    }
+
+    Expr bind() {
+        Expr row = TAKES_ROW.contains(name) && call.arguments().size() == 1
+                ? wholeRow(call.arguments().getFirst())
+                : null;
+        List<Expr> arguments = row != null ? List.of(row) : expressions.bindAll(call.arguments());
+        if (COMPARES.contains(name)) {
+            arguments.stream().filter(argument -> !Typing.isUnknown(argument)).forEach(binding.typing::key);
+        }
+        Expr special = call.hasClauses() || arguments.isEmpty() ? null : special(arguments, row);
+        if (special != null) {
+            return special;
+        }
+        if (call.withinGroup() != ORDERED_SET.contains(name)) {
+            throw SqlState.WRONG_OBJECT_TYPE.error(
+                    "WITHIN GROUP is " + (call.withinGroup() ? "not allowed" : "required") + " for " + name);
+        }
+        List<SortKey> order = expressions.order(call.order());
+        if (call.withinGroup()) {
+            arguments.forEach(argument ->
+                    binding.constant(argument instanceof Literal ? Expr.TRUE : argument, "the fraction of " + name));
+            arguments = Exprs.concat(arguments, Exprs.map(order, SortKey::expr));
+        }
+        FunctionResolver.Resolved resolved = binding.functions.resolve(name, arguments);
+        return switch (resolved.routine().category()) {
+            case AGGREGATE, WINDOW -> aggregate(resolved, order);
+            case SCALAR, SET -> function(resolved);
+        };
+    }
+
+    /** Binds what looks like a function but has rules of its own; returns null for everything else. */
+    private Expr special(List<Expr> arguments, Expr row) {
+        return switch (name) {
+            case "coalesce" -> {
+                List<Expr> unified = binding.typing.unify(arguments, "COALESCE");
+                yield ExpressionBinder.withoutSets(
+                        new Call(Expr.COALESCE, unified, unified.getFirst().type()), "COALESCE");
+            }
+            case "greatest", "least" ->
+                binding.functions.call(name, binding.typing.unify(arguments, Identifiers.upperCase(name)));
+            case "nullif" -> arguments.size() == 2 ? nullIf(arguments.getFirst(), arguments.getLast()) : null;
+            case "row_to_json" -> row;
+            case GROUPING ->
+                slots("grouping operations")
+                        .add(new AggregateCall(GROUPING, arguments, false, Expr.TRUE, List.of(), SqlType.INT4));
+            default ->
+                arguments.size() == 1 && Routines.named(name).isEmpty()
+                        ? SqlType.named(name)
+                                .filter(type -> !type.is(Kind.UNKNOWN))
+                                .map(type -> binding.typing.cast(arguments.getFirst(), type))
+                                .orElse(null)
+                        : null;
+        };
+    }
+
+    /** The result has the type in which the first argument enters the comparison. */
+    private Expr nullIf(Expr first, Expr second) {
+        Call equal = binding.typing.compare("=", first, second);
+        Expr compared = equal.argument(0);
+        // PostgreSQL has operators that compare these types with wider ones directly.
+        if (!compared.equals(first)
+                && (first.type().is(Kind.FLOAT4)
+                        || (first.type().category() == 'D' && compared.type().category() == 'D'))) {
+            return new Call(
+                    Expr.CASE,
+                    first.type(),
+                    equal,
+                    Exprs.nullOf(first.type()),
+                    expressions.bind(call.arguments().getFirst()));
+        }
+        return binding.functions.call(
+                name,
+                List.of(
+                        compared.type().is(Kind.VARCHAR) ? binding.typing.cast(compared, SqlType.TEXT) : compared,
+                        equal.argument(1)));
+    }
+
+    /** Returns a table's row as JSON, or null if the expression names no table. */
+    private Expr wholeRow(Expression argument) {
+        List<String> qualifier = switch (argument) {
+            case Expression.Star star -> star.qualifier();
+            case Expression.Name table
+            when table.parts().size() == 1 && expressions.scope.find(table.parts()) == null -> table.parts();
+            default -> null;
+        };
+        Scope.Range range = qualifier == null ? null : expressions.scope.range(qualifier);
+        if (range == null) {
+            return null;
+        }
+        if (range.nullable()) {
+            throw SqlException.unsupported("a whole row from the nullable side of an outer join");
+        }
+        return binding.functions.call(
+                "json_of_columns",
+                Scope.visible(range.fields()).stream()
+                        .flatMap(field -> Stream.of(Exprs.text(field.name()), field.expr()))
+                        .toList());
+    }
+
+    private Expr function(FunctionResolver.Resolved resolved) {
+        if (call.hasClauses()) {
+            throw SqlState.WRONG_OBJECT_TYPE.error(name + " is not an aggregate or window function");
+        }
+        if (resolved.routine().category() == Routine.Category.SCALAR) {
+            return resolved.call();
+        }
+        if (expressions.slots == null) {
+            throw SqlState.FEATURE_NOT_SUPPORTED.error(
+                    "set-returning functions are not allowed in " + expressions.clause);
+        }
+        return expressions.slots.addSet(ExpressionBinder.withoutSets(resolved.call(), "the arguments of another"));
+    }
+
+    private Expr aggregate(FunctionResolver.Resolved resolved, List<SortKey> order) {
+        boolean windowOnly = resolved.routine().category() == Routine.Category.WINDOW;
+        if (!windowOnly && resolved.arguments().isEmpty() && !call.star()) {
+            throw SqlState.WRONG_OBJECT_TYPE.error(
+                    name + "(*) must be used to call a parameterless aggregate function");
+        }
+        Expr filter = call.filter() == null ? Expr.TRUE : expressions.condition(call.filter(), "FILTER");
+        AggregateCall aggregate = new AggregateCall(
+                resolved.routine().signature(), resolved.arguments(), call.distinct(), filter, order, resolved.type());
+        List<Expr> inputs =
+                Exprs.concat(Exprs.concat(resolved.arguments(), List.of(filter)), Exprs.map(order, SortKey::expr));
+        inputs.forEach(input -> ExpressionBinder.withoutSets(input, "aggregate and window function calls"));
+        if (call.over() != null) {
+            if (call.distinct() || !order.isEmpty() || (windowOnly && call.filter() != null)) {
+                throw SqlException.unsupported("DISTINCT, ORDER BY or FILTER in this window function");
+            }
+            if (expressions.slots == null) {
+                throw SqlState.WINDOWING_ERROR.error("window functions are not allowed in " + expressions.clause);
+            }
+            return expressions.slots.add(new WindowBinder(expressions).bind(aggregate, call.over()));
+        }
+        if (windowOnly) {
+            throw SqlState.WRONG_OBJECT_TYPE.error("window function " + name + " requires an OVER clause");
+        }
+        if (inputs.stream().anyMatch(input -> Slots.uses(input, Slots.AGGREGATES))) {
+            throw SqlState.GROUPING_ERROR.error(
+                    "aggregate function calls cannot be nested or contain window function calls");
+        }
+        if (inputs.stream().anyMatch(Exprs::hasOuter) && inputs.stream().noneMatch(input -> Slots.uses(input, 0))) {
+            throw SqlException.unsupported("an aggregate of an outer query's columns in a subquery");
+        }
+        if (call.distinct()) {
+            resolved.arguments().forEach(binding.typing::key);
+            if (!order.stream()
+                    .allMatch(key -> resolved.arguments().contains(key.expr())
+                            || resolved.arguments()
+                                    .contains(binding.typing.cast(
+                                            key.expr(),
+                                            key.expr().type().isString()
+                                                    ? SqlType.TEXT
+                                                    : key.expr().type())))) {
+                throw SqlState.INVALID_COLUMN_REFERENCE.error(
+                        "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
+            }
+        }
+        return slots("aggregate functions").add(aggregate);
+    }
+
+    private Slots slots(String subject) {
+        if (expressions.slots == null) {
+            throw SqlState.GROUPING_ERROR.error(subject + " are not allowed in " + expressions.clause);
+        }
+        return expressions.slots;
+    }
+}

@@ -1,0 +1,2 @@
+/** Resolves names and types by PostgreSQL's rules, and turns statements into plans and commands. */
+package io.millrace.sql.bind;

@@ -1,0 +1,2 @@
+/** Rewrites plans by rules: there are no statistics and no cost model. */
+package io.millrace.sql.optimize;

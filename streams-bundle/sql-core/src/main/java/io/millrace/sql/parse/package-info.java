@@ -1,0 +1,2 @@
+/** Turns SQL text into statements, within limits on size and nesting. */
+package io.millrace.sql.parse;

@@ -1,0 +1,290 @@
+package io.millrace.sql.session;
+
+import io.millrace.sql.ast.Statement;
+import io.millrace.sql.bind.Binder;
+import io.millrace.sql.bind.BoundQuery;
+import io.millrace.sql.bind.Parameters;
+import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.catalog.Result;
+import io.millrace.sql.exec.MemoryPool;
+import io.millrace.sql.exec.QueryRun;
+import io.millrace.sql.function.SessionInfo;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.plan.Plan;
+import io.millrace.sql.plan.PlanText;
+import io.millrace.sql.system.SystemCatalog;
+import io.millrace.sql.system.SystemRelations;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.DateTimes;
+import io.millrace.sql.type.NamedOid;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.Secrets;
+import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.SqlType.Kind;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** One statement while it is bound and run. It looks up each relation once, and owns the statement's memory. */
+final class StatementRun implements Execution, SessionInfo, AutoCloseable {
+
+    private static final List<Column> PLAN = textColumns("QUERY PLAN");
+    private static final List<Column> DESCRIPTION = textColumns("column", "type", "properties");
+
+    private final Session session;
+    private final Cancellation cancellation;
+    private final MemoryPool.Account memory;
+    private final Binder binder;
+    private final long startTime = now();
+    private final Map<RelationName, Optional<Relation>> relations = new HashMap<>();
+    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private SystemCatalog system;
+
+    StatementRun(Session session, Parameters parameters, Cancellation cancellation) {
+        this.session = session;
+        this.cancellation = cancellation;
+        this.memory = session.account();
+        this.binder = new Binder(this::find, this, parameters);
+    }
+
+    static long now() {
+        return DateTimes.toMicros(Instant.now());
+    }
+
+    private static List<Column> textColumns(String... names) {
+        return Exprs.map(List.of(names), name -> new Column(name, SqlType.TEXT));
+    }
+
+    private Optional<Relation> find(RelationName name) {
+        return name.isSystem() ? SystemRelations.find(name) : relations.computeIfAbsent(name, session.backend::find);
+    }
+
+    private SystemCatalog system() {
+        if (system == null) {
+            system = new SystemCatalog(
+                    session.backend.relations(), session.database, session.user, session.settings.all());
+        }
+        return system;
+    }
+
+    /** Returns null if the statement returns no rows. */
+    List<Column> describe(Statement statement) {
+        return switch (statement) {
+            case Statement.Control _ -> null;
+            case Statement.Select select -> binder.query(select.query()).columns();
+            case Statement.Explain(Statement.Select select) -> {
+                binder.query(select.query());
+                yield PLAN;
+            }
+            case Statement.Describe _ -> DESCRIPTION;
+            case Statement.ShowSetting show ->
+                show.name() == null ? textColumns("name", "setting") : textColumns(Settings.name(show.name()));
+            default -> {
+                List<Column> columns = session.backend.describe(binder.command(statement));
+                yield columns.isEmpty() ? null : columns;
+            }
+        };
+    }
+
+    Result execute(Statement statement) {
+        long timeout = session.settings.statementTimeoutMillis();
+        if (timeout > 0) {
+            finished.completeOnTimeout(false, timeout, TimeUnit.MILLISECONDS).thenAccept(inTime -> {
+                if (!inTime) {
+                    cancellation.cancel("canceling statement due to statement timeout");
+                }
+            });
+        }
+        Result result = null;
+        try {
+            result = result(statement);
+            return result.cursor() == null
+                    ? result
+                    : new Result(result.tag(), result.columns(), closing(result.cursor()));
+        } finally {
+            if (result == null || result.cursor() == null) {
+                close();
+            }
+        }
+    }
+
+    private Result result(Statement statement) {
+        return switch (statement) {
+            case Statement.Select select -> {
+                BoundQuery query = binder.query(select.query());
+                yield Result.rows(query.columns(), run(query.plan()));
+            }
+            case Statement.Explain(Statement.Select select) ->
+                new Result(
+                        "EXPLAIN",
+                        PLAN,
+                        Cursor.of(Exprs.map(
+                                PlanText.lines(binder.query(select.query()).plan()), line -> new Object[] {line})));
+            case Statement.Describe describe -> {
+                Relation relation = binder.relation(describe.relation());
+                yield Result.rows(DESCRIPTION, Cursor.of(Exprs.map(relation.columns(), column ->
+                        new Object[] {column.name(), column.type().sqlName(), properties(relation, column)})));
+            }
+            case Statement.ShowSetting show ->
+                new Result(
+                        "SHOW",
+                        describe(show),
+                        Cursor.of(
+                                show.name() != null
+                                        ? Collections.singletonList(new Object[] {setting(show.name())})
+                                        : session.settings.all().entrySet().stream()
+                                                .map(entry -> new Object[] {entry.getKey(), entry.getValue()})
+                                                .toList()));
+            case Statement.Delete delete
+            when delete.truncate() -> {
+                session.backend.execute(binder.command(delete), this);
+                yield Result.done("TRUNCATE TABLE");
+            }
+            default -> session.backend.execute(binder.command(statement), this);
+        };
+    }
+
+    private static String properties(Relation relation, Column column) {
+        StringJoiner properties = new StringJoiner(", ");
+        if (relation.primaryKey().contains(column.name())) {
+            properties.add("primary key");
+        }
+        if (!column.nullable()) {
+            properties.add("not null");
+        }
+        if (column.defaultValue() != null) {
+            properties.add("default " + column.defaultValue());
+        }
+        if (column.hidden()) {
+            properties.add("not in *");
+        }
+        return properties.toString();
+    }
+
+    private Cursor closing(Cursor rows) {
+        return new Cursor() {
+            @Override
+            public Object[] next() {
+                cancellation.check();
+                return rows.next();
+            }
+
+            @Override
+            public boolean ready() {
+                return rows.ready();
+            }
+
+            @Override
+            public void close() {
+                StatementRun.this.close();
+                rows.close();
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        finished.complete(true);
+        memory.close();
+    }
+
+    @Override
+    public Cursor run(Plan plan) {
+        return QueryRun.start(
+                plan,
+                (scan, bounds) -> scan.relation().isSystem()
+                        ? system().scan(scan)
+                        : session.backend.scan(
+                                find(scan.relation()).orElseThrow(), scan.columns(), bounds, cancellation),
+                cancellation,
+                memory);
+    }
+
+    @Override
+    public void reserve(long bytes) {
+        memory.reserve(bytes);
+    }
+
+    @Override
+    public Cancellation cancellation() {
+        return cancellation;
+    }
+
+    @Override
+    public void notice(String text) {
+        if (!setting("client_min_messages").matches("(?i)warning|error")) {
+            session.notices.accept(Secrets.mask(text));
+        }
+    }
+
+    @Override
+    public ZoneId zone() {
+        return session.settings.zone();
+    }
+
+    @Override
+    public String setting(String name) {
+        return session.settings.get(name);
+    }
+
+    @Override
+    public String user() {
+        return session.user;
+    }
+
+    @Override
+    public String database() {
+        return session.database;
+    }
+
+    @Override
+    public int processId() {
+        return session.id;
+    }
+
+    @Override
+    public long transactionTime() {
+        return session.status() == Session.Status.IDLE ? startTime : session.transactionTime;
+    }
+
+    @Override
+    public long statementTime() {
+        return startTime;
+    }
+
+    @Override
+    public long clockTime() {
+        return now();
+    }
+
+    @Override
+    public NamedOid lookUp(Kind kind, String name) {
+        return system().lookUp(kind, name);
+    }
+
+    @Override
+    public NamedOid lookUp(Kind kind, long oid) {
+        return system().lookUp(kind, oid);
+    }
+
+    @Override
+    public String definition(long oid) {
+        return system().definition(oid);
+    }
+
+    /** How EXPLAIN shows the argument of a function that depends on the session. */
+    @Override
+    public String toString() {
+        return "session";
+    }
+}

@@ -1,0 +1,93 @@
+-- Statements that run in order, one a line, on both PostgreSQL and Millrace.
+create table p (id int primary key, name varchar(5) not null default 'none', price numeric(6,2), tags text[], at timestamp(0), doc jsonb)
+insert into p values (1, 'one', 1.005, '{a,b}', '2024-01-01 10:00:00.6', '{"k": [1, 2]}'), (2, default, 2, null, null, '{}')
+insert into p (price, id) select 3.5, '3'
+insert into p (id, name) values (4, 'toolong')
+insert into p (id, name) values (4, 'four     ')
+insert into p (id, price) values (5, 10000)
+insert into p (id, id) values (5, 5)
+insert into p (id) values (5, 5)
+insert into p (id, at) values (5, 5)
+insert into p (nothing) values (5)
+update p set price = price * 2, name = upper(name) where id in (1, 3)
+update p q set name = default where q.id = 4
+delete from p where price = 2
+select * from p order by id
+create view cheap (n) as select name, price from p where price < 5
+select * from cheap c order by c.n
+
+-- Column names
+select 1, 'a', null, true, 1::int8, 1.5::real, 'a'::varchar, date '2024-01-01', interval '1' day, -id, id::text, (id), abs(id)::text from p where id = 1
+select case when true then 1 end, case when true then 1 else id end, coalesce(1), nullif(1, 2), array[1], tags[1], exists(select), (select id), (select 1 x), trim(name), extract(year from at), at at time zone 'UTC', position('n' in name) from p where id = 1
+select 1 "Mixed Case", 2 as select, 3 value, 4 as Ä, 5 as year, 6 source
+values (1, 'a'), (2.5, null) order by 1 desc
+select * from generate_series(1, 2), unnest(array['a'], array[1, 2]) with ordinality, lower('A') l order by 1, 3
+select e, e.value, key, j.value from p, jsonb_array_elements(doc -> 'k') e, json_each('{"a": [ 1 ]}') j order by 1
+
+-- Lexical structure and precedence
+select /* a /* nested */ comment */ $$a'b$$, $x$ $$ $x$, E'\x41\101\u00e9\'''\q', 'a\b', 1.e1, .5, 2147483648, -2147483648, - - 1 -- end
+select 2 + 3 * 4 ^ 2, -2 ^ 2, 2 ^ 3 ^ 2, 1 - 2 - 3, 1 + 2 || 'a', ~ 1 + 2, 1<-1, not 1 = 2 is null, 1 between 0 and 2 and false, -1::text is null
+select 2 + 3 * 4 ^ 2, -2 ^ 2, 2 ^ 3 ^ 2, 1 - 2 - 3, 1 + 2 || 'a', ~ 1 + 2, 1<-1, not 1 = 2 is null, 1 between 0 and 2 and false, 'a' || 'b' like 'ab'
+select ((select 1)), ((select 1) + 1), ((select 1) union (select 1)), 1 in ((select 1 union select 2)), 1 in ((select 2), 1), 1 = any ((select array[1])::int[])
+select * from ((select 1 a) x cross join ((select 2 b)) y), ((select 3) union select 3) z
+select 1 < 2 < 3
+select 'open
+select 1 +
+select 1x
+
+-- Names and scopes
+select id from p, p
+select id from p a, p b
+select p.id from p q
+select nothing from p
+select * from nothing
+select nothing(1)
+select 1 + true
+select 1 where 1
+select 1::nothing
+select true::date
+select 'x'::int
+select *
+select * from p a join p b using (nothing)
+select * from p a, (select a.id) b
+select * from p a (b, c, d, e, f, g, h)
+select (select 1, 2)
+select (select id from p)
+select -id id from p order by id
+select -id id from p order by id + 0
+select id % 2 id, count(*) from p group by id order by 1, 2
+select id % 2 odd, count(*) from p group by odd order by odd
+select id a, name a from p order by a
+select id from p order by 2
+select id from p order by 'a'
+select distinct name from p order by id
+select distinct on (name) id from p order by id
+select name, price from p group by id order by id
+select name from p group by price
+select (select name) from p group by price
+select count(*) from p where count(*) > 1
+select sum(count(*)) from p
+select rank() from p
+select id from p where rank() over () = 1
+select 1 from p having count(*) > 0
+select from p
+select distinct '{}'::json
+select 1 union select 'a'::text
+select 1 union select 1, 2
+select null union select 1 order by 1
+select '2' union all select 1
+(select id from p order by id desc) limit 1
+(select id from p) order by name desc, id
+select id from p order by id offset 1 rows fetch first 1 row only
+select id from p order by id limit null offset null
+select 1 limit -1
+select 1 offset -1
+select case when id > 0 then 1 else 1 / (id - id) end from p
+with p as (select 1 id), q as (select * from p) select * from q, (with p as (select 2 id) select * from p) r
+with recursive n(i) as (select 1 union all select i + 1 from n) select * from n limit 3
+with recursive n(i) as (select 1 union all select i + 0.5 from n where i < 2) select * from n
+with recursive n(i) as (select 1 union all select max(i) from n) select * from n
+with x as (select random() r) select a.r = b.r from x a, x b
+select r = r from (select random() r) x where r >= 0
+select (select (select p.id + q.id) from p q where q.id = 1) from p order by 1
+select now() = current_timestamp, current_date = now()::date, pg_typeof(localtimestamp)::text
