@@ -1,0 +1,33 @@
+package io.millrace.broker.share.queue;
+
+/** Port: the record batches of a partition, as one fetch may see them. Asked for ascending offsets. */
+public interface Batches {
+
+    /** Returns the offset up to which the group may read, exclusive. */
+    long limit();
+
+    /** Returns the first batch before {@link #limit} that ends at or after the offset; null if there is none. */
+    Batch at(long offset);
+
+    /** Adds the batch that {@link #at} returned last to the response. Called once per batch. */
+    void deliver();
+
+    /** Valid until the next one is returned. */
+    interface Batch {
+
+        long first();
+
+        long last();
+
+        int bytes();
+
+        /** False for transaction markers, for empty batches, and for aborted ones if the group must not see them. */
+        boolean isDeliverable();
+
+        /** Whether any record has a delivery time. */
+        boolean hasDelays();
+
+        /** Returns the record's earliest delivery time in epoch milliseconds, or 0. */
+        long deliverAt(long offset);
+    }
+}
