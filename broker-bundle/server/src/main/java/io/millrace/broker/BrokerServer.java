@@ -237,6 +237,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     self.id(), dirs), coordinators.transactions(),
                     Stream.concat(coordinators.handlers().stream(), Stream.of(new DescribeQuorum(self.id(), cluster::quorum, others),
                             new UnregisterBroker(metadata, cluster::removeFromQuorum, cluster::missingMajority))).toList(), security.authorizer());
+            coordinators.connect(handlers);
             Quotas quotas = new Quotas(() -> metadata.image().quotas(), config.quotaWindows());
             for (int i = 0; i < clients.size(); i++) {
                 HostPort toThese = BrokerConfig.advertised(clients.get(i), outer.get(i).address());

@@ -347,6 +347,9 @@ class ConfigsTest {
         // Lower than Kafka's, so that groups rebalance sooner.
         Map.of("heartbeat.interval.ms", 1000, "assignment.interval.ms", 100, "initial.rebalance.delay.ms", 500).forEach((suffix, value) ->
                 kafka.replaceAll((name, line) -> name.endsWith(suffix) ? value + " INT [group." + name + "=" + value + "]" : line));
+        // Kafka has no delayed delivery.
+        kafka.putAll(Map.of("share.retry.backoff.ms", "0 INT [share.retry.backoff.ms=0]", "share.retry.backoff.max.ms", "3600000 INT [share.retry.backoff.max.ms=3600000]",
+                "share.partition.max.waiting.records", "100000 INT [group.share.partition.max.waiting.records=100000]"));
         assertThat(describe(GROUP).entries().stream().collect(Collectors.toMap(ConfigEntry::name, entry -> entry.value() + " " + entry.type() + " "
                 + entry.synonyms().stream().map(level -> level.name() + "=" + level.value()).toList()))).containsExactlyInAnyOrderEntriesOf(kafka);
         alter(GROUP, OpType.SET, "consumer.session.timeout.ms", "50000", OpType.SET, "share.auto.offset.reset", "by_duration:PT1H");

@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -43,6 +46,7 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -54,6 +58,7 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
@@ -67,9 +72,13 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -77,6 +86,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -216,6 +226,72 @@ class RequestPermissionsTest {
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP)),
                         "DESCRIBE GROUP " + GROUP),
+                row(
+                        ApiKeys.SHARE_FETCH,
+                        new ShareFetchRequestData().setGroupId(GROUP).setMemberId("m"),
+                        "READ GROUP " + GROUP),
+                row(
+                        ApiKeys.SHARE_ACKNOWLEDGE,
+                        new ShareAcknowledgeRequestData().setGroupId(GROUP).setMemberId("m"),
+                        "READ GROUP " + GROUP),
+                row(
+                        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                        new DescribeShareGroupOffsetsRequestData()
+                                .setGroups(List.of(
+                                        new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
+                                                .setGroupId(GROUP)
+                                                .setTopics(List.of(
+                                                        new DescribeShareGroupOffsetsRequestData
+                                                                        .DescribeShareGroupOffsetsRequestTopic()
+                                                                .setTopicName(TOPIC)
+                                                                .setPartitions(List.of(0)))))),
+                        "DESCRIBE GROUP " + GROUP,
+                        "DESCRIBE TOPIC " + TOPIC),
+                row(
+                        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                        new AlterShareGroupOffsetsRequestData().setGroupId(GROUP),
+                        "READ GROUP " + GROUP),
+                row(
+                        ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                        new DeleteShareGroupOffsetsRequestData().setGroupId(GROUP),
+                        "DELETE GROUP " + GROUP),
+                row(
+                        ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+                        new InitializeShareGroupStateRequestData()
+                                .setGroupId(GROUP)
+                                .setTopics(List.of(new InitializeShareGroupStateRequestData.InitializeStateData()
+                                        .setPartitions(
+                                                List.of(new InitializeShareGroupStateRequestData.PartitionData())))),
+                        "CLUSTER_ACTION CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.READ_SHARE_GROUP_STATE,
+                        new ReadShareGroupStateRequestData()
+                                .setGroupId(GROUP)
+                                .setTopics(List.of(new ReadShareGroupStateRequestData.ReadStateData()
+                                        .setPartitions(List.of(new ReadShareGroupStateRequestData.PartitionData())))),
+                        "CLUSTER_ACTION CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.WRITE_SHARE_GROUP_STATE,
+                        new WriteShareGroupStateRequestData()
+                                .setGroupId(GROUP)
+                                .setTopics(List.of(new WriteShareGroupStateRequestData.WriteStateData()
+                                        .setPartitions(List.of(new WriteShareGroupStateRequestData.PartitionData())))),
+                        "CLUSTER_ACTION CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.DELETE_SHARE_GROUP_STATE,
+                        new DeleteShareGroupStateRequestData()
+                                .setGroupId(GROUP)
+                                .setTopics(List.of(new DeleteShareGroupStateRequestData.DeleteStateData()
+                                        .setPartitions(List.of(new DeleteShareGroupStateRequestData.PartitionData())))),
+                        "CLUSTER_ACTION CLUSTER kafka-cluster"),
+                row(
+                        ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
+                        new ReadShareGroupStateSummaryRequestData()
+                                .setGroupId(GROUP)
+                                .setTopics(List.of(new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
+                                        .setPartitions(
+                                                List.of(new ReadShareGroupStateSummaryRequestData.PartitionData())))),
+                        "CLUSTER_ACTION CLUSTER kafka-cluster"),
                 row(ApiKeys.PRODUCE, produce(), "WRITE TOPIC " + TOPIC),
                 row(ApiKeys.FETCH, fetch(), "READ TOPIC " + TOPIC),
                 row(

@@ -1,6 +1,8 @@
 package io.millrace.broker.handler;
 
 import io.millrace.broker.request.Call;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -17,5 +19,25 @@ final class ConfigAuthorization {
             case GROUP -> call.check(operation, ResourceType.GROUP, name);
             case BROKER, BROKER_LOGGER, CLIENT_METRICS, UNKNOWN -> call.checkCluster(operation);
         }
+    }
+
+    /**
+     * Wraps a change so that naming a group's dead-letter topic requires the permission to write to that topic. The
+     * broker writes dead letters in its own name.
+     */
+    static UnaryOperator<Map<String, String>> checkingDeadLetterTopic(
+            Call call, ConfigResource resource, UnaryOperator<Map<String, String>> change) {
+        if (resource.type() != ConfigResource.Type.GROUP) {
+            return change;
+        }
+        return before -> {
+            Map<String, String> after = change.apply(before);
+            String topic =
+                    after.getOrDefault("errors.deadletterqueue.topic.name", "").trim();
+            if (!topic.isEmpty() && !topic.equals(before.get("errors.deadletterqueue.topic.name"))) {
+                call.check(AclOperation.WRITE, ResourceType.TOPIC, topic);
+            }
+            return after;
+        };
     }
 }

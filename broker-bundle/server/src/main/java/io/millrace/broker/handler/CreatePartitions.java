@@ -84,6 +84,7 @@ final class CreatePartitions implements Handler {
     private void create(CreatePartitionsTopic asked, boolean validateOnly, ControllerMutations.Quota quota) {
         TopicImage topic = metadata.image().topic(asked.name())
                 .orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + asked.name() + " does not exist"));
+        ProtectedTopics.checkPartitioning(topic.name());
         TopicRules.checkPartitions(topic, asked.count());
         if (asked.assignments() != null) {
             if (asked.assignments().size() != asked.count() - topic.partitions()) {

@@ -83,6 +83,7 @@ final class CreateTopics implements Handler {
                 call.check(AclOperation.CREATE, ResourceType.TOPIC, asked.name());
             }
             int partitions = partitions(asked);
+            ProtectedTopics.checkPartitioning(asked.name());
             TopicRules.checkNew(metadata.image(), asked.name(), partitions);
             List<PartitionState> placed = placed(asked, partitions);
             Map<String, String> config = metadata.topicChanges().checkConfig(config(asked));

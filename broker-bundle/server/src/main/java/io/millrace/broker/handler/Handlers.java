@@ -173,6 +173,8 @@ public final class Handlers implements ServedVersions {
         for (Handler handler : byKey) {
             if (handler instanceof Fetch fetch) {
                 fetch.close();
+            } else if (handler != null) {
+                handler.stopWaiting();
             }
         }
     }

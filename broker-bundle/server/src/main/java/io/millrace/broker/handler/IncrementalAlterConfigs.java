@@ -55,7 +55,7 @@ final class IncrementalAlterConfigs implements Handler {
                     throw Errors.INVALID_REQUEST.exception("Each resource must appear at most once: " + asked.resourceName());
                 }
                 ConfigAuthorization.check(call, AclOperation.ALTER_CONFIGS, asked.resourceType(), asked.resourceName());
-                alter(resource, ops(asked), request.validateOnly());
+                alter(call, resource, ops(asked), request.validateOnly());
             } catch (RuntimeException refused) {
                 Errors error = Failure.of(call, asked.resourceName(), refused);
                 result.setErrorCode(error.code()).setErrorMessage(Failure.message(error, refused));
@@ -64,11 +64,12 @@ final class IncrementalAlterConfigs implements Handler {
         return Answer.now(new IncrementalAlterConfigsResponse(response));
     }
 
-    private void alter(ConfigResource resource, List<Op> ops, boolean validateOnly) {
+    private void alter(Call call, ConfigResource resource, List<Op> ops, boolean validateOnly) {
         switch (resource.type()) {
             case TOPIC, BROKER, GROUP, CLIENT_METRICS ->
                 metadata.configChanges().alter(resource,
-                        ProtectedTopics.keepingCompaction(resource, new ConfigAlteration(resource.type(), ops, metadata.settings())), validateOnly);
+                        ProtectedTopics.keepingCompaction(resource, ConfigAuthorization.checkingDeadLetterTopic(call, resource,
+                                    new ConfigAlteration(resource.type(), ops, metadata.settings()))), validateOnly);
             case BROKER_LOGGER -> {
                 LoggerLevels.checkNode(resource.name(), metadata.self().idString());
                 loggers.alter(ops, validateOnly);

@@ -19,6 +19,15 @@ final class ProtectedTopics {
         return Topic.isInternal(topic) || PlatformTopics.BUILT_IN.contains(topic);
     }
 
+    /** The broker creates the topic with the settings that it needs, and finds a group's state by the partition count. */
+    static void checkPartitioning(String topic) {
+        if (topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
+            throw new InvalidTopicException("topic " + topic
+                    + " is internal and is created at first use; set"
+                    + " share.coordinator.state.topic.num.partitions before that");
+        }
+    }
+
     static void checkDeletion(String topic) {
         if (Topic.isInternal(topic)) {
             throw new InvalidTopicException("topic " + topic

@@ -7,9 +7,11 @@ import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.group.modern.GroupEnvironment;
 import io.millrace.broker.handler.FindCoordinator;
+import io.millrace.broker.handler.Handlers;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.Brokers;
 import io.millrace.broker.request.Handler;
+import io.millrace.broker.share.ShareGroups;
 import io.millrace.broker.transaction.TransactionCoordinator;
 import io.millrace.broker.transaction.TransactionGate;
 import java.time.Clock;
@@ -24,9 +26,12 @@ public final class Coordinators implements AutoCloseable {
     private final Clockwork clockwork;
     private final GroupCoordinator groups;
     private final TransactionCoordinator transactions;
+    private final ShareGroups shares;
     private final List<Handler> handlers;
 
-    private Coordinators(ClusterMetadata metadata, Clockwork clockwork, GroupCoordinator groups, TransactionCoordinator transactions) {
+    private Coordinators(ClusterMetadata metadata, Clockwork clockwork, GroupCoordinator groups, TransactionCoordinator transactions,
+            ShareGroups shares) {
+        this.shares = shares;
         this.clockwork = clockwork;
         this.groups = groups;
         this.transactions = transactions;
@@ -34,6 +39,7 @@ public final class Coordinators implements AutoCloseable {
         all.add(new FindCoordinator(metadata, groups.shards(), transactions.shards()));
         all.addAll(groups.handlers(transactions.gate()));
         all.addAll(transactions.handlers());
+        all.addAll(shares.handlers());
         this.handlers = List.copyOf(all);
     }
 
@@ -43,11 +49,16 @@ public final class Coordinators implements AutoCloseable {
         clockwork.start();
         GroupCoordinator groups = GroupCoordinator.start(metadata, new GroupEnvironment(metadata::image, metadata.settings()), clock, clockwork, settings);
         TransactionCoordinator transactions = TransactionCoordinator.start(metadata, groups.shards(), brokers, clock, clockwork, settings);
-        return new Coordinators(metadata, clockwork, groups, transactions);
+        return new Coordinators(metadata, clockwork, groups, transactions, new ShareGroups(metadata, brokers, groups, clock));
     }
 
     public List<Handler> handlers() {
         return handlers;
+    }
+
+    /** Share groups send requests to this node, too. */
+    public void connect(Handlers table) {
+        shares.connect(table::handle, table.metrics().traffic());
     }
 
     /** @see TransactionCoordinator#verifyPartitions */
@@ -78,12 +89,14 @@ public final class Coordinators implements AutoCloseable {
     public void tell(Meters meters) {
         groups.tell(meters);
         transactions.tell(meters);
+        shares.register(meters);
     }
 
     /** Whoever waits for a group or a transaction is sent away. */
     @Override
     public void close() {
         clockwork.close();
+        shares.close();
         transactions.close();
         groups.close();
     }

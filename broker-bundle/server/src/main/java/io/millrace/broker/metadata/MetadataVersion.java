@@ -30,6 +30,8 @@ public final class MetadataVersion {
 
     public static final short LATEST = BALANCING_AND_GROUPS;
 
+    private static final String DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+
     private MetadataVersion() {}
 
     /** Returns the highest version that a node with these registered features can read. */
@@ -53,6 +55,13 @@ public final class MetadataVersion {
         for (String name : config.keySet()) {
             if (SchemaValidationKeys.contains(name) && !image.nodes().isEmpty() && version < SCHEMA_VALIDATION) {
                 throw new InvalidConfigurationException(name + " requires metadata version " + SCHEMA_VALIDATION
+                        + ", but the cluster is at " + version + "; upgrade all nodes first");
+            }
+            if (name.equals(DEAD_LETTERS)
+                    && Boolean.parseBoolean(config.get(name))
+                    && !image.nodes().isEmpty()
+                    && version < BALANCING_AND_GROUPS) {
+                throw new InvalidConfigurationException(name + " requires metadata version " + BALANCING_AND_GROUPS
                         + ", but the cluster is at " + version + "; upgrade all nodes first");
             }
         }

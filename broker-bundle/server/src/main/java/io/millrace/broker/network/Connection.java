@@ -9,6 +9,7 @@ import io.millrace.broker.network.Answers.UnansweredException;
 import io.millrace.broker.quota.Quotas;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
+import io.millrace.broker.request.Disconnect;
 import io.millrace.broker.request.Endpoint;
 import io.millrace.broker.tls.TlsChannel;
 import io.millrace.broker.tls.TlsOutput;
@@ -60,6 +61,7 @@ final class Connection {
     private final ListenerSecurity entrance;
     private final PendingHandshakes entering;
     private final Handshake entry;
+    private final Disconnect disconnect = new Disconnect();
     /** Null where nobody logs in. As what follows, the reader's, whichever thread that is. */
     private final SaslSession login;
     private Caller caller;
@@ -184,6 +186,7 @@ final class Connection {
             close();
             account.end();
             unsent.end();
+            disconnect.fire();
             if (readBySystem) {
                 systemReaders.giveBack();
             }
@@ -241,7 +244,7 @@ final class Connection {
         int bytes = frame.remaining();
         lastProgress = frames.arrived();
         RequestTimer timer = new RequestTimer(bytes, lastProgress);
-        Call call = RequestDecoder.decode(frame, client, endpoint, handlers, caller);
+        Call call = RequestDecoder.decode(frame, client, endpoint, handlers, caller).with(disconnect);
         timer.decoded();
         AbstractResponse again = login == null ? null : loginAgain(call);
         if (again != null) {

@@ -22,6 +22,8 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /**
  * Holds one connection's client to its quotas. A response tells at once for how long the client is throttled, and nothing more is read from it
@@ -112,6 +114,8 @@ final class Throttle {
                 record(limit(QuotaType.PRODUCER_BYTE_RATE), bytes);
             } else if (call.request() instanceof FetchRequest fetch) {
                 keepWithinBudget(fetch.data());
+            } else if (call.request() instanceof ShareFetchRequest fetch) {
+                fetch.data().setMaxBytes(withinBudget(fetch.data().maxBytes()));
             }
             answer = handlers.handle(call);
             recordTime(System.nanoTime() - began);
@@ -149,6 +153,9 @@ final class Throttle {
                 throttleMillis = Math.max(throttleMillis, response.throttleTimeMs());
                 if (response instanceof FetchResponse fetched) {
                     recordFetched(fetched.data());
+                } else if (response instanceof ShareFetchResponse fetched) {
+                    // Never withheld: the records are locked for this client, and the response carries the results of its acknowledgements.
+                    record(limit(QuotaType.CONSUMER_BYTE_RATE), fetched.data().size(new ObjectSerializationCache(), call.version()));
                 }
                 response.maybeSetThrottleTimeMs((int) Math.min(Integer.MAX_VALUE, throttleMillis));
             }
@@ -199,13 +206,15 @@ final class Throttle {
 
         /** A response larger than all windows allow would be withheld again and again. */
         private void keepWithinBudget(FetchRequestData fetch) {
-            Limit limit = limit(QuotaType.CONSUMER_BYTE_RATE);
-            if (limit != null) {
-                QuotaWindows windows = quotas.meters().windows();
-                int most = (int) Math.clamp(windows.budget(limit.bound()), 1.0, Integer.MAX_VALUE);
-                fetch.setMaxBytes(Math.min(fetch.maxBytes(), most));
+            if (limit(QuotaType.CONSUMER_BYTE_RATE) != null) {
+                fetch.setMaxBytes(withinBudget(fetch.maxBytes()));
                 fetch.setMinBytes(Math.min(fetch.minBytes(), fetch.maxBytes()));
             }
+        }
+
+        private int withinBudget(int bytes) {
+            Limit limit = limit(QuotaType.CONSUMER_BYTE_RATE);
+            return limit == null ? bytes : Math.min(bytes, (int) Math.clamp(quotas.meters().windows().budget(limit.bound()), 1.0, Integer.MAX_VALUE));
         }
 
         private void recordFetched(FetchResponseData fetched) {

@@ -4,10 +4,12 @@ import io.millrace.broker.wire.ResponseEncoder;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /**
  * The responses of one connection that are made but not sent. A client that asks and asks without reading is not served any further once there
@@ -68,6 +70,9 @@ final class UnsentResponses {
                 }
                 yield partitions <= FEW_PARTITIONS ? 0 : partitions * FETCHED_PARTITION;
             }
+            // Slices of files take no memory.
+            case ShareFetchResponse fetched -> ResponseEncoder.size(header, response) - fetched.data().responses().stream().flatMap(topic -> topic.partitions().stream())
+                    .mapToLong(partition -> partition.records() instanceof FileRecords slice ? slice.sizeInBytes() : 0).sum();
             default -> ResponseEncoder.size(header, response);
         };
     }

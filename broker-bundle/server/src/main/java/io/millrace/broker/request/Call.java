@@ -20,12 +20,22 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param client   the peer's address
  * @param endpoint where it came in
  * @param caller   who asks
+ * @param disconnect tells when the client's connection has ended
  */
-public record Call(RequestHeader header, AbstractRequest request, InetAddress client, Endpoint endpoint, Caller caller) {
+public record Call(RequestHeader header, AbstractRequest request, InetAddress client, Endpoint endpoint, Caller caller, Disconnect disconnect) {
+
+    /** Of a client without a connection. */
+    public Call(RequestHeader header, AbstractRequest request, InetAddress client, Endpoint endpoint, Caller caller) {
+        this(header, request, client, endpoint, caller, Disconnect.NEVER);
+    }
 
     /** Of a client that may do everything. */
     public Call(RequestHeader header, AbstractRequest request, InetAddress client, Endpoint endpoint) {
         this(header, request, client, endpoint, Caller.UNRESTRICTED);
+    }
+
+    public Call with(Disconnect ofConnection) {
+        return new Call(header, request, client, endpoint, caller, ofConnection);
     }
 
     public short version() {

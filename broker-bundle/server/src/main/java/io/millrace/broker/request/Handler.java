@@ -25,4 +25,8 @@ public interface Handler {
      * to wait for. An {@link org.apache.kafka.common.errors.ApiException} or any other exception becomes the request's error response.
      */
     Answer handle(Call call);
+
+    /** The node is stopping: requests that wait for data are answered at once, now and from now on. */
+    default void stopWaiting() {
+    }
 }

@@ -37,6 +37,11 @@ public final class GroupKeys {
         key("share.isolation.level", Type.STRING, "read_uncommitted", Allowed.oneOf("read_committed", "read_uncommitted"),
                 "Whether a share group sees records of open and aborted transactions");
         interval("share.partition.max.record.locks", 2000, 100, 100, 4000, "Maximum number of acquired records per partition");
+        key("share.partition.max.waiting.records", Type.INT, "100000", Allowed.between(1, 1_000_000),
+                "Maximum number of records per partition that wait for a delivery time, a back-off or the dead-letter topic");
+        NODE_KEYS.put("share.partition.max.waiting.records", "group.share.partition.max.waiting.records");
+        key("share.retry.backoff.ms", Type.INT, "0", Allowed.atLeast(0), "Delay before a released record is delivered again, in milliseconds; doubles with each attempt");
+        key("share.retry.backoff.max.ms", Type.INT, "3600000", Allowed.atLeast(0), "Maximum delay before a released record is delivered again, in milliseconds");
         interval("share.record.lock.duration.ms", 30_000, 1000, 15_000, 60_000, "Duration of a record's acquisition lock, in milliseconds");
         key("share.renew.acknowledge.enable", Type.BOOLEAN, "true", Allowed.any(), "Whether consumers may renew a record's acquisition lock");
         interval("share.session.timeout.ms", 45_000, 1, 45_000, 60_000, "Time without a heartbeat after which a member is removed, in milliseconds");
@@ -123,6 +128,12 @@ public final class GroupKeys {
         if (set.getOrDefault("errors.deadletterqueue.topic.name", "").startsWith("__")) {
             throw new InvalidConfigurationException("Invalid value " + set.get("errors.deadletterqueue.topic.name")
                     + " for configuration errors.deadletterqueue.topic.name: names that start with __ are reserved for internal topics");
+        }
+        String deadLetters = set.getOrDefault("errors.deadletterqueue.topic.name", "");
+        String prefix = node.value("errors.deadletterqueue.topic.name.prefix");
+        if (!deadLetters.isEmpty() && !deadLetters.startsWith(prefix)) {
+            throw new InvalidConfigurationException("Invalid value " + deadLetters + " for configuration errors.deadletterqueue.topic.name: it must start with "
+                    + prefix + " (errors.deadletterqueue.topic.name.prefix)");
         }
         for (String kind : List.of("consumer", "share", "streams")) {
             long heartbeat = Long.parseLong(value(kind + ".heartbeat.interval.ms", set, node));

@@ -43,7 +43,7 @@ public final class TopicKeys {
         key("delete.retention.ms", Type.LONG, "86400000", Allowed.atLeast(0),
                 "How long compaction retains a tombstone, in milliseconds, so that a consumer that reads from the start sees it", "log.cleaner.delete.retention.ms");
         key("errors.deadletterqueue.group.enable", Type.BOOLEAN, "false", Allowed.any(),
-                "Can only be the default: share groups are not supported");
+                "Whether share groups may use the topic as their dead-letter topic");
         key("file.delete.delay.ms", Type.LONG, "60000", Allowed.atLeast(0), "How long a deleted segment stays on disk for reads in progress, in milliseconds",
                 "log.segment.delete.delay.ms");
         key("flush.messages", Type.LONG, FOREVER, Allowed.atLeast(1),
@@ -112,7 +112,6 @@ public final class TopicKeys {
             }
         }
         FIXED.put("preallocate", "segments grow as they are written");
-        FIXED.put("errors.deadletterqueue.group.enable", "share groups are not supported");
     }
 
     private TopicKeys() {

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * the class path of the process, which a bundle is not, or after somebody loaded it; and Kafka's codec decides once, when it is first used. So whoever
  * is about to unpack something comes here before. Where it cannot be loaded the Java code does it.
  */
-final class NativeLz4 {
+public final class NativeLz4 {
 
     private static final Logger LOG = LoggerFactory.getLogger(NativeLz4.class);
 
@@ -31,7 +31,7 @@ final class NativeLz4 {
     }
 
     /** Likewise, if it is needed for that codec. */
-    static void loadFor(CompressionType codec) {
+    public static void loadFor(CompressionType codec) {
         if (codec == CompressionType.LZ4) {
             load();
         }

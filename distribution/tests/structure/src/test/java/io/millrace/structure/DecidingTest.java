@@ -31,6 +31,8 @@ class DecidingTest {
     @ParameterizedTest
     @ValueSource(strings = {
         "io.millrace.broker.group.GroupShard",
+        "io.millrace.broker.share.queue.SharePartition",
+        "io.millrace.broker.share.state.ShareStateShard",
         "io.millrace.broker.transaction.TransactionShard",
         "io.millrace.broker.log.ProducerStates",
         "io.millrace.broker.log.clean.Cleaning",

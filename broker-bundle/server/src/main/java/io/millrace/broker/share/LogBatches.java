@@ -1,0 +1,244 @@
+package io.millrace.broker.share;
+
+import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.share.queue.Batches;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
+
+/**
+ * Reads the batches of a log for one acquisition. They pass through a reused buffer to be examined; those that are
+ * delivered go to the socket as a slice of the segment file, if they are adjacent. Not thread-safe.
+ */
+final class LogBatches implements Batches, AutoCloseable {
+
+    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int SLICE_BYTES = 2 << 20;
+    /** Up to this size, one write of copied bytes is cheaper than splicing a file. */
+    private static final int COPY_BYTES = 32 * 1024;
+
+    private static final int ATTRIBUTES_OFFSET = 21;
+    private static final int PRODUCER_ID_OFFSET = 43;
+    private static final int TRANSACTIONAL = 0x10;
+    private static final int CONTROL = 0x20;
+    private static final Queue<ByteBuffer> BUFFERS = new ArrayBlockingQueue<>(8);
+
+    private record Part(FileRecords slice, int position, int bytes) {}
+
+    private final PartitionLog log;
+    private final boolean committed;
+    private final long limit;
+    private final Consumer<Long> malformed;
+    private final List<Part> delivered = new ArrayList<>();
+    private FileRecords slice;
+    /** Of the next batch in the slice. */
+    private int position;
+    /** Holds the slice's bytes from {@link #buffered} on. */
+    private ByteBuffer buffer;
+
+    private int buffered;
+    private List<AbortedTransaction> aborted = List.of();
+    private Entry current;
+
+    /** @param malformed receives the offsets of records with a malformed delivery time, in ascending order */
+    LogBatches(PartitionLog log, GroupSettings settings, Consumer<Long> malformed) {
+        this.log = log;
+        this.committed = settings.readsCommitted();
+        this.limit = settings.limit(log);
+        this.malformed = malformed;
+    }
+
+    @Override
+    public long limit() {
+        return limit;
+    }
+
+    @Override
+    public Batch at(long offset) {
+        while (true) {
+            // Far ahead, the offset index is faster than walking.
+            boolean walks = slice != null
+                    && position < slice.sizeInBytes()
+                    && (offset == current.last + 1 || isBuffered(position, DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
+            if (!walks && !open(offset)) {
+                return null;
+            }
+            current = new Entry(bytes(position, DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
+            position += current.bytes;
+            if (current.last >= offset) {
+                return current;
+            }
+            if (!walks) {
+                throw damaged();
+            }
+        }
+    }
+
+    private boolean open(long offset) {
+        Records records;
+        if (committed) {
+            PartitionLog.Committed read = log.readCommitted(offset, SLICE_BYTES, limit, true);
+            records = read.records();
+            aborted = read.aborted();
+        } else {
+            records = log.read(offset, SLICE_BYTES, limit, true);
+        }
+        slice = records.sizeInBytes() == 0 ? null : (FileRecords) records;
+        position = 0;
+        buffered = Integer.MAX_VALUE;
+        return slice != null;
+    }
+
+    private boolean isBuffered(int from, int length) {
+        return from >= buffered && from + length <= buffered + buffer.limit();
+    }
+
+    private ByteBuffer bytes(int from, int length) {
+        if (!isBuffered(from, length)) {
+            if (buffer == null) {
+                buffer = BUFFERS.poll();
+            }
+            if (buffer == null || buffer.capacity() < length) {
+                close();
+                buffer = ByteBuffer.allocate(Math.max(length, BUFFER_BYTES));
+            }
+            read(slice, from, buffer.clear().limit(Math.min(buffer.capacity(), slice.sizeInBytes() - from)));
+            buffered = from;
+            if (buffer.limit() < length) {
+                throw damaged();
+            }
+        }
+        return buffer.slice(from - buffered, length);
+    }
+
+    private void read(FileRecords from, int at, ByteBuffer into) {
+        try {
+            from.readInto(into, at);
+        } catch (IOException e) {
+            throw new KafkaStorageException(log.topicPartition() + " cannot be read: " + e, e);
+        }
+    }
+
+    private KafkaStorageException damaged() {
+        return new KafkaStorageException(
+                log.topicPartition() + ": a batch header in " + slice.file().getName() + " is damaged");
+    }
+
+    @Override
+    public void deliver() {
+        Part previous = delivered.isEmpty() ? null : delivered.getLast();
+        if (previous != null
+                && previous.slice.equals(slice)
+                && previous.position + previous.bytes == current.position) {
+            delivered.set(delivered.size() - 1, new Part(slice, previous.position, previous.bytes + current.bytes));
+        } else {
+            delivered.add(new Part(slice, current.position, current.bytes));
+        }
+    }
+
+    /** Returns the delivered batches. */
+    Records records() {
+        int total = delivered.stream().mapToInt(Part::bytes).sum();
+        if (delivered.size() == 1 && total > COPY_BYTES) {
+            return delivered.getFirst().slice.slice(delivered.getFirst().position, total);
+        }
+        ByteBuffer copy = ByteBuffer.allocate(total);
+        for (Part part : delivered) {
+            if (part.slice.equals(slice) && isBuffered(part.position, part.bytes)) {
+                copy.put(buffer.slice(part.position - buffered, part.bytes));
+            } else {
+                read(part.slice, part.position, copy.slice(copy.position(), part.bytes));
+                copy.position(copy.position() + part.bytes);
+            }
+        }
+        return MemoryRecords.readableRecords(copy.flip());
+    }
+
+    @Override
+    public void close() {
+        if (buffer != null && buffer.capacity() == BUFFER_BYTES) {
+            BUFFERS.offer(buffer);
+        }
+    }
+
+    private final class Entry implements Batch {
+
+        private final int position = LogBatches.this.position;
+        private final long first;
+        private final long last;
+        private final int bytes;
+        private final boolean deliverable;
+        private DeliveryTimes times;
+
+        Entry(ByteBuffer header) {
+            first = header.getLong(0);
+            last = first + header.getInt(DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
+            bytes = Records.LOG_OVERHEAD + header.getInt(Records.SIZE_OFFSET);
+            if (last < first
+                    || bytes < DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+                    || bytes > slice.sizeInBytes() - position) {
+                throw damaged();
+            }
+            short attributes = header.getShort(ATTRIBUTES_OFFSET);
+            deliverable = (attributes & CONTROL) == 0
+                    && header.getInt(DefaultRecordBatch.RECORDS_COUNT_OFFSET) > 0
+                    && !((attributes & TRANSACTIONAL) != 0 && isAborted(header.getLong(PRODUCER_ID_OFFSET)));
+        }
+
+        /** The slice's list lacks the ends of the transactions, so the log is asked about a batch that may be in one. */
+        private boolean isAborted(long producerId) {
+            Predicate<AbortedTransaction> contains =
+                    one -> one.producerId() == producerId && one.firstOffset() <= first;
+            if (aborted.stream().noneMatch(contains)) {
+                return false;
+            }
+            PartitionLog.Committed now = log.readCommitted(last, 1, last + 1, true);
+            return now.records().sizeInBytes() == 0 || now.aborted().stream().anyMatch(contains);
+        }
+
+        @Override
+        public long first() {
+            return first;
+        }
+
+        @Override
+        public long last() {
+            return last;
+        }
+
+        @Override
+        public int bytes() {
+            return bytes;
+        }
+
+        @Override
+        public boolean isDeliverable() {
+            return deliverable;
+        }
+
+        @Override
+        public boolean hasDelays() {
+            if (times == null) {
+                times = new DeliveryTimes(LogBatches.this.bytes(position, bytes));
+                times.malformed().forEach(delta -> malformed.accept(first + delta));
+            }
+            return !times.isEmpty();
+        }
+
+        @Override
+        public long deliverAt(long offset) {
+            return hasDelays() ? times.at((int) (offset - first)) : 0;
+        }
+    }
+}
