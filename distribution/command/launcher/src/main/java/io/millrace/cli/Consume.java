@@ -58,6 +58,14 @@ final class Consume implements Callable<Integer> {
     private String group;
 
     @Option(
+            names = "--queue",
+            paramLabel = "GROUP",
+            description =
+                    "Join this share group, which gives each record to one member, and accept the printed records."
+                            + " Exits when no record has arrived for 2 s.")
+    private String queue;
+
+    @Option(
             names = "--isolation-level",
             paramLabel = "LEVEL",
             description = "read_committed (default), or read_uncommitted to include open and aborted transactions.")
@@ -138,6 +146,15 @@ final class Consume implements Callable<Integer> {
         if (output.isJson() && format != null) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--json and --format are mutually exclusive");
         }
+        for (String option : List.of(
+                "--from", "--from-beginning", "--group", "--isolation-level", "--last", "--key", "--partition")) {
+            if (queue != null && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(),
+                        "--queue cannot be combined with " + option
+                                + ": the share group decides which records it delivers");
+            }
+        }
         RecordFormatter formatter;
         KeyFilter keys;
         try {
@@ -161,6 +178,10 @@ final class Consume implements Callable<Integer> {
                 converters,
                 new SchemaDecoding(target, decodesSchemas("--key-as"), decodesSchemas("--value-as")));
         Map<String, Object> settings = target.settings();
+        if (queue != null) {
+            new QueueReader(settings, topics, queue, printer).read(count == null ? Long.MAX_VALUE : count, follow);
+            return 0;
+        }
         if (isolation != null) {
             settings.put("isolation.level", isolation);
         }

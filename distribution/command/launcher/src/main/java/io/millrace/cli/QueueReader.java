@@ -1,0 +1,109 @@
+package io.millrace.cli;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** Prints records as a member of a share group, and accepts each one once it is printed. Not thread-safe. */
+final class QueueReader {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    /** Without {@code --follow}, a queue that delivers nothing for this long counts as empty. */
+    private static final Duration IDLE = Duration.ofSeconds(2);
+
+    private static final int MAX_POLL_RECORDS = 500;
+
+    private final Map<String, Object> settings;
+    private final List<String> topics;
+    private final String group;
+    private final RecordPrinter printer;
+
+    QueueReader(Map<String, Object> settings, List<String> topics, String group, RecordPrinter printer) {
+        this.settings = settings;
+        this.topics = topics;
+        this.group = group;
+        this.printer = printer;
+    }
+
+    /** @param count how many records the printer takes */
+    void read(long count, boolean follow) throws IOException, InterruptedException {
+        Map<String, Object> member = new HashMap<>(settings);
+        member.put("group.id", group);
+        member.put("share.acknowledgement.mode", "explicit");
+        // A record that is fetched but not printed loses one of its delivery attempts.
+        member.put("share.acquire.mode", "record_limit");
+        member.put("max.poll.records", count == Long.MAX_VALUE ? MAX_POLL_RECORDS : 1);
+        try (Admin admin = Admin.create(settings);
+                KafkaShareConsumer<byte[], byte[]> consumer =
+                        new KafkaShareConsumer<>(member, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            if (!follow) {
+                requireTopics(admin);
+            }
+            consumer.subscribe(topics);
+            boolean started = false;
+            boolean printed = false;
+            long idleSince = System.nanoTime();
+            while (!printer.isDone() && (follow || System.nanoTime() - idleSince < IDLE.toNanos())) {
+                ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_INTERVAL);
+                print(consumer, records);
+                printed |= !records.isEmpty();
+                if (!started || !records.isEmpty()) {
+                    idleSince = System.nanoTime();
+                }
+                started = started || printed || hasFetched(consumer);
+            }
+            if (!printed) {
+                System.err.println("no records for share group " + group
+                        + "; a new group starts at the end unless its share.auto.offset.reset is earliest");
+            }
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
+        }
+    }
+
+    private void requireTopics(Admin admin) throws IOException, InterruptedException {
+        try {
+            Set<String> existing = admin.listTopics().names().get();
+            for (String topic : topics) {
+                if (!existing.contains(topic)) {
+                    throw KafkaResults.notFound("topic", topic, existing);
+                }
+            }
+        } catch (ExecutionException e) {
+            throw KafkaResults.toIOException(
+                    e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause()));
+        }
+    }
+
+    /** The consumer has no other way to tell that it has joined and got partitions. */
+    private static boolean hasFetched(KafkaShareConsumer<?, ?> consumer) {
+        return consumer.metrics().values().stream()
+                .anyMatch(metric ->
+                        metric.metricName().name().equals("fetch-total") && (Double) metric.metricValue() > 0);
+    }
+
+    private void print(KafkaShareConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
+            throws IOException {
+        for (ConsumerRecord<byte[], byte[]> record : records) {
+            printer.print(record);
+        }
+        printer.flush();
+        records.forEach(record -> consumer.acknowledge(
+                record, printer.hasWriteError() ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT));
+        consumer.commitSync()
+                .forEach(
+                        (partition, failure) -> failure.ifPresent(e -> System.err.println("warning: printed records of "
+                                + partition.topicPartition() + " may be delivered again: " + e.getMessage())));
+    }
+}
