@@ -23,7 +23,7 @@ public enum Call {
     /** Asks where the node's logs of some offline partitions end. Sent from metadata version 1 on. */
     LOG_INFO(7),
     /** Asks for the size of the node's logs and its free space. Sent from metadata version 3 on. */
-    DISK_USAGE(20);
+    DISK_USAGE(21);
 
     private static final Call[] ALL = values();
     private final byte number;
