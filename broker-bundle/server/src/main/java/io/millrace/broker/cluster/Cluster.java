@@ -212,7 +212,10 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     boolean hasFormed(int nodes) {
         List<Member> members = quorumMembers();
         return members.size() >= nodes
-                && members.stream().filter(Member::isVoter).count() >= Voters.targetCount(nodes);
+                && members.stream().filter(Member::isVoter).count()
+                        >= Math.min(
+                                Voters.targetCount(nodes),
+                                Voters.targetCount(members, node.images().image()));
     }
 
     /** Returns the members of the metadata quorum; empty for a standalone node. */

@@ -85,6 +85,6 @@ public final class NodeReadiness implements Readiness {
 
     private AvailabilityRules rules(ClusterImage image) {
         List<Member> members = cluster.quorumMembers();
-        return new AvailabilityRules(metadata.self().id(), image, members, Voters.targetCount(members.size()));
+        return new AvailabilityRules(metadata.self().id(), image, members, Voters.targetCount(members, image));
     }
 }

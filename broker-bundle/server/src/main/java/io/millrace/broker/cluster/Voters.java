@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -109,19 +108,15 @@ final class Voters {
     private static List<Member> wanted(List<Member> members, ClusterImage image, Set<Integer> dead) {
         Predicate<Member> isLeaving = member -> NodeMode.of(image, member.node()) == NodeMode.DECOMMISSIONING;
         Predicate<Member> isOffline = member -> !image.nodes().isLive(member.node());
-        Function<Member, Object> rack = member ->
-                image.nodes().node(member.node()).<Object>map(NodeImage::rack).orElse(member.node());
-        int count = count(members.stream()
-                .filter(isLeaving.negate())
-                .collect(Collectors.groupingBy(rack, Collectors.counting()))
-                .values());
+
+        int count = targetCount(members, image);
         List<Member> candidates = new ArrayList<>(members);
         candidates.removeIf(
                 member -> !member.isVoter() && isOffline.or(isLeaving).test(member));
         Map<Object, Integer> votesByRack = new HashMap<>();
         Comparator<Member> preference = Comparator.comparing(isLeaving::test)
                 .thenComparing(member -> dead.contains(member.node()))
-                .thenComparing(member -> votesByRack.getOrDefault(rack.apply(member), 0))
+                .thenComparing(member -> votesByRack.getOrDefault(rack(member, image), 0))
                 .thenComparing(member -> !member.isVoter())
                 .thenComparing(isOffline::test)
                 .thenComparing(Member::node);
@@ -130,17 +125,26 @@ final class Voters {
             Member best = Collections.min(candidates, preference);
             candidates.remove(best);
             wanted.add(best);
-            votesByRack.merge(rack.apply(best), 1, Integer::sum);
+            votesByRack.merge(rack(best, image), 1, Integer::sum);
         }
         return wanted;
     }
 
     /** Three voters in three racks survive the loss of any rack. Five do not if three of them must share one. */
-    private static int count(Collection<Long> rackSizes) {
+    static int targetCount(List<Member> members, ClusterImage image) {
+        Collection<Long> rackSizes = members.stream()
+                .filter(member -> NodeMode.of(image, member.node()) != NodeMode.DECOMMISSIONING)
+                .collect(Collectors.groupingBy(member -> rack(member, image), Collectors.counting()))
+                .values();
         int count =
                 targetCount((int) rackSizes.stream().mapToLong(Long::longValue).sum());
         long spreadable =
                 rackSizes.stream().mapToLong(size -> Math.min(size, 2)).sum();
         return rackSizes.size() >= 3 && spreadable < count ? 3 : count;
+    }
+
+    /** A node without a rack is a rack of its own. */
+    private static Object rack(Member member, ClusterImage image) {
+        return image.nodes().node(member.node()).<Object>map(NodeImage::rack).orElse(member.node());
     }
 }
