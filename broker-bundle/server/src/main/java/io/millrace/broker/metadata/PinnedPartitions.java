@@ -40,13 +40,12 @@ public final class PinnedPartitions {
 
     /**
      * Returns the records to commit together with the metadata version that enables balancing. Earlier releases did not
-     * record which assignments were explicit, so all partitions of user topics count as such. A new cluster passes
-     * through the earlier versions too, but none of its nodes has restarted by then.
+     * record which assignments were explicit, so all partitions of user topics count as such.
      */
     static List<MetadataRecord> beforeUpgrade(ClusterImage image) {
-        int nodes = image.nodes().all().size();
+
         List<MetadataRecord> records = new ArrayList<>();
-        if (nodes > 1 && image.nodes().lastEpoch() > nodes) {
+        if (image.nodes().all().size() > 1) {
             for (TopicImage topic : image.topics()) {
                 if (!topic.isInternal()) {
                     BitSet all = new BitSet();

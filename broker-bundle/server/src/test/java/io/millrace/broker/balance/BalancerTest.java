@@ -177,15 +177,14 @@ class BalancerTest {
                 .isEqualTo(new Conditions(false, Set.of(4, 5), Set.of(), Set.of(1)));
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 0", "2, 6"})
-    void anUpgradePinsTheExistingPartitionsButANewClusterDoesNot(int restarts, int pinned) {
+    @Test
+    void anUpgradePinsTheExistingPartitions() {
         cluster.commit(List.of(new MetadataRecord.MetadataVersionSet(MetadataVersion.SCHEMA_VALIDATION)));
         cluster.join("--").create(6, 1);
         for (int node = 1; node <= 2; node++) {
             cluster.commit(List.of(new MetadataRecord.NodeRegistered(
                     node,
-                    restarts + node,
+                    2 + node,
                     new Uuid(1, node),
                     List.of(),
                     null,
@@ -198,6 +197,6 @@ class BalancerTest {
         cluster.commit(MetadataVersion.upgrade(cluster.image));
 
         assertThat(PinnedPartitions.of(cluster.image, cluster.topic(0).id()).cardinality())
-                .isEqualTo(pinned);
+                .isEqualTo(6);
     }
 }
