@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class Shards<M extends StateMachine> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shards.class);
-    private static final Map<String, String> CONFIG = Map.of("cleanup.policy", "compact", "segment.bytes", "104857600", "max.message.bytes", "33554432");
+    /** The active segment is never compacted, and each start replays it. A job that commits ten times a second fills 100 MB in hours. */
+    private static final Map<String, String> CONFIG = Map.of("cleanup.policy", "compact", "segment.bytes", "16777216", "max.message.bytes", "33554432");
 
     private final String topic;
     private final Clockwork clockwork;
