@@ -328,6 +328,20 @@ class JobRunIT {
 
     @Tag(Suite.COMPAT)
     @Test
+    void everyRunOfAProgramMaySetTheFactoryOfUrlHandlers() throws Exception {
+        for (int run = 0; run < 2; run++) {
+            runSmall("factory", "--", "url-factory", "factory");
+
+            JsonNode job = await(
+                    () -> node.get("/jobs/factory"),
+                    status -> status.path("state").asText().matches("STOPPED|RESTARTING|FAILED"));
+            assertThat(job.path("detail").asText()).contains("exited with status 0");
+        }
+        node.send("DELETE", "/jobs/factory", null);
+    }
+
+    @Tag(Suite.COMPAT)
+    @Test
     void theDefaultClientSupplierProvidesTheClients() throws Exception {
         new CountingAppJob(directory, "supplied").produce(client(), "tea 1 green");
         new CountingAppJob(directory, "supplied-out").produce(client(), "tea 0 none");

@@ -51,6 +51,11 @@ public final class Environment {
         return (String) properties.setProperty(key, value);
     }
 
+    /** Notes a call that is skipped, because it would change the JVM for good. */
+    public void ignore(String call) {
+        LOG.warn("job {} calls {}, which is ignored because it would affect the whole node", job, call);
+    }
+
     /** A terminal at which nobody types, so that a program that waits for Enter keeps running. */
     private static final class IdleInput extends InputStream {
 

@@ -3,6 +3,7 @@ package io.millrace.hosted.process;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.URL;
+import java.net.URLStreamHandlerFactory;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -194,6 +195,12 @@ public final class ProgramCalls {
     @Replaces(Locale.class)
     public static void setDefault(Locale.Category category, Locale locale) {
         setDefault(locale);
+    }
+
+    /** A JVM accepts one factory in its life, and Tomcat sets it at each start of a program. */
+    @Replaces(URL.class)
+    public static void setURLStreamHandlerFactory(URLStreamHandlerFactory factory) {
+        PROCESS.environment().ignore("URL.setURLStreamHandlerFactory");
     }
 
     @Replaces(Admin.class)

@@ -1,5 +1,6 @@
 package io.millrace.itest.programs;
 
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,10 @@ public final class SmallApps {
                             builder.table(id + "-out", strings(), Materialized.as("latest"));
                         },
                         Map.of("default.client.supplier", UpperCaseSupplier.class));
+            case "url-factory" -> {
+                URL.setURLStreamHandlerFactory(_ -> null);
+                start(id, builder -> builder.stream(id)).close();
+            }
             case "hoard" -> {
                 start(id, builder -> builder.stream(id, strings()));
                 while (true) {
