@@ -30,19 +30,24 @@ class MentionedCommandsTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[\\s(/])millrace ([a-z][^)]*)");
+    private static final Pattern NUMBER_PLACEHOLDER = Pattern.compile("\\b(?:ID|N)\\b");
     /** A command quoted in a message. A concatenated expression in it counts as one argument. */
     private static final Pattern QUOTED_COMMAND = Pattern.compile("'(millrace [^'\\n]*)'");
-    /** Options of Kafka's tools, which the docs also mention, and of the demo, which parses its own. */
+    /** Options of Kafka's tools and users' programs, which the docs also mention, and of the demo, which parses its own. */
     private static final Set<String> FOREIGN = Set.of(
             "--entity-type",
             "--expire",
             "--throttle",
             "--verify",
+            "--token",
             "--swap",
             "--postgres",
             "--nodes",
             "--seconds",
             "--kill");
+
+    /** Shared, because building the command model takes far longer than parsing with it. */
+    private static final CommandLine PARSER = collectErrors(new CommandLine(new Main()));
 
     private static Stream<String> read(String directory, Predicate<String> file) throws IOException {
         try (Stream<Path> files =
@@ -72,9 +77,8 @@ class MentionedCommandsTest {
 
     /** @return the parse errors, except for missing parameters, which prose may omit; empty if there are none */
     private static String parseErrors(String arguments) {
-        CommandLine line = new CommandLine(new Main());
-        collectErrors(line);
-        return Stream.iterate(line.parseArgs(arguments.split(" ")), Objects::nonNull, ParseResult::subcommand)
+        String[] words = NUMBER_PLACEHOLDER.matcher(arguments).replaceAll("1").split(" ");
+        return Stream.iterate(PARSER.parseArgs(words), Objects::nonNull, ParseResult::subcommand)
                 .map(ParseResult::errors)
                 .flatMap(List::stream)
                 .filter(error -> !(error instanceof MissingParameterException))
@@ -82,9 +86,10 @@ class MentionedCommandsTest {
                 .collect(Collectors.joining(", "));
     }
 
-    private static void collectErrors(CommandLine command) {
+    private static CommandLine collectErrors(CommandLine command) {
         command.getCommandSpec().parser().collectErrors(true);
         command.getSubcommands().values().forEach(MentionedCommandsTest::collectErrors);
+        return command;
     }
 
     private static List<String> invalidCommands(Stream<String> commands) {
@@ -118,7 +123,7 @@ class MentionedCommandsTest {
     @Test
     void optionsInTheDocsExist() throws IOException {
         Set<String> options = new TreeSet<>(FOREIGN);
-        collect(new CommandLine(new Main()), options);
+        collect(PARSER, options);
         assertThat(code().stream().filter(code -> code.startsWith("--")).map(code -> code.split("[ =]")[0]))
                 .hasSizeGreaterThan(20)
                 .isSubsetOf(options);
