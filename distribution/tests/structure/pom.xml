@@ -93,7 +93,12 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <environmentVariables><MILLRACE_OPTS>${test.jvm}</MILLRACE_OPTS></environmentVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +69,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void theServerOfAKilledProcessIsReplaced() throws Exception {
         List<String> command = List.of(ProcessHandle.current().info().command().orElseThrow(), "-cp", System.getProperty("java.class.path"),
                 StartAndHang.class.getName(), withServer(folder).toString());
@@ -83,6 +86,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void aServerThatHasGotTheNumberOfAnEarlierOneIsLeftAlone() throws Exception {
         EmbeddedPostgres.start(withServer(folder.resolve("own"))).stop();
         try (EmbeddedPostgres other = EmbeddedPostgres.start(withServer(folder.resolve("other")))) {
@@ -95,6 +99,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void aTakenPortIsNamedWithTheServersOwnWords() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(withServer(folder.resolve("one")))) {
             Path other = withServer(folder.resolve("two"));
@@ -103,6 +108,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void rootWithoutUserNamespacesRunsItAsNobody() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "running as nobody is not tested: it needs root");
         for (Path entered : List.of(unpacked, folder)) {

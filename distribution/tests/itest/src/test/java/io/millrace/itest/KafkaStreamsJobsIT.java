@@ -92,6 +92,7 @@ class KafkaStreamsJobsIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void programsGiveExactResultsAcrossAKillASwapAndAChangeOfEngine() throws Exception {
         killSwapAndChangeEngine("millrace", "kafka-streams");
     }

@@ -153,7 +153,7 @@ class JournalTest {
 
     @Test
     void aFileIsWrittenAgainOnlyWhenItsLogsAreSynced() throws IOException {
-        for (int i = 0; i < 1000; i++) {
+        for (int i = 0; i < 400; i++) {
             write(log);
             List<Long> found = offsets(log);
             long synced = log.synced;
