@@ -46,6 +46,7 @@ final class FetchSession {
     private final Queue<FetchedPartition> moved = new ConcurrentLinkedQueue<>();
     private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
     private ClusterImage seen;
+    private boolean hadLease;
     private volatile boolean outdated;
     /** Whose session it is. */
     private String owner;
@@ -141,12 +142,13 @@ final class FetchSession {
         owner = call.caller().name();
         // So kafka-replica-verification asks, which compares what the replicas have.
         boolean ofAnyReplica = FetchRequest.replicaId(request) == FetchRequest.DEBUGGING_CONSUMER_ID;
+        String rack = request.rackId();
         for (FetchTopic topic : request.topics()) {
             for (FetchPartition asked : topic.partitions()) {
                 Key key = new Key(topic.topic(), topic.topicId(), asked.partition());
                 FetchedPartition partition = partitions.computeIfAbsent(key, k -> new FetchedPartition(this, k.topic(), k.topicId()));
                 partition.ask(asked);
-                partition.find(metadata, byTopicId, ofAnyReplica, call);
+                partition.find(metadata, byTopicId, ofAnyReplica, rack, call);
                 ready.add(partition);
             }
         }
@@ -159,7 +161,7 @@ final class FetchSession {
                 }
             }
         }
-        refresh(metadata, ofAnyReplica, call);
+        refresh(metadata, ofAnyReplica, rack, call);
         size = partitions.size();
     }
 
@@ -169,13 +171,16 @@ final class FetchSession {
     }
 
     /** Looks up all partitions again if topics, or who may read them, changed since. */
-    private void refresh(ClusterMetadata metadata, boolean ofAnyReplica, Call call) {
+    private void refresh(ClusterMetadata metadata, boolean ofAnyReplica, String rack, Call call) {
         ClusterImage now = metadata.image();
-        if (seen != now || outdated) {
+        // A node that is cut off sees no new image, and its quiet partitions would keep their consumers here.
+        boolean hasLease = metadata.mayLead();
+        if (seen != now || outdated || hasLease != hadLease) {
+            hadLease = hasLease;
             outdated = false;
             if (seen != null) {
                 for (FetchedPartition partition : partitions.values()) {
-                    if (partition.find(metadata, byTopicId, ofAnyReplica, call)) {
+                    if (partition.find(metadata, byTopicId, ofAnyReplica, rack, call)) {
                         ready.add(partition);
                     }
                 }

@@ -18,6 +18,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -49,6 +50,10 @@ final class FetchedPartition implements Runnable {
     private int leaderEpoch;
     /** Whether the leadership under which the log was found goes on; a deleted log, or a read of any replica, needs none. */
     private BooleanSupplier isStillLed = () -> true;
+    /** Whether the log is a follower's, read by a consumer in its rack. */
+    private boolean isFollowed;
+    /** The follower that the consumer should read instead; -1 if none. */
+    private int preferredReplica = -1;
     private RuntimeException refused;
     private PartitionData found;
     private long limit;
@@ -86,13 +91,16 @@ final class FetchedPartition implements Runnable {
      * Looks up the log.
      *
      * @param ofAnyReplica whether a follower's will do
+     * @param rack         the consumer's; empty if it has none
      * @return whether it is another than before, or of another leadership
      */
-    boolean find(ClusterMetadata metadata, boolean byTopicId, boolean ofAnyReplica, Call call) {
+    boolean find(ClusterMetadata metadata, boolean byTopicId, boolean ofAnyReplica, String rack, Call call) {
         PartitionLog before = log;
         int epochBefore = leaderEpoch;
         try {
             refused = null;
+            isFollowed = false;
+            preferredReplica = -1;
             String name = !byTopicId ? topic : metadata.image().topic(topicId).map(TopicImage::name)
                     .orElseThrow(() -> new UnknownTopicIdException("unknown topic ID " + topicId));
             partition = new TopicPartition(name, asked.partition());
@@ -100,21 +108,37 @@ final class FetchedPartition implements Runnable {
             if (ofAnyReplica) {
                 log = metadata.replica(partition);
                 isStillLed = () -> true;
-            } else {
+            } else if (rack.isEmpty() || !findFollower(metadata, rack)) {
                 LedPartition led = metadata.readable(partition);
                 log = led.log();
                 leaderEpoch = led.leaderEpoch();
                 isStillLed = () -> metadata.leader(partition).orElse(null) == led || metadata.partition(partition).isEmpty();
                 led.checkEpoch(asked.currentLeaderEpoch());
+                if (!rack.isEmpty()) {
+                    preferredReplica = metadata.followerReads().preferred(metadata.image(), log, rack, asked.fetchOffset()).orElse(-1);
+                }
             }
         } catch (ApiException failed) {
             refused = failed;
         }
-        boolean other = log != before || leaderEpoch != epochBefore || refused != null;
+        boolean other = log != before || leaderEpoch != epochBefore || refused != null || preferredReplica >= 0;
         if (other) {
             disarm();
         }
         return other;
+    }
+
+    /** @return whether this node serves the consumer as a follower */
+    private boolean findFollower(ClusterMetadata metadata, String rack) {
+        LedPartition followed = metadata.followerReads().readable(metadata.image(), partition, rack).orElse(null);
+        if (followed != null) {
+            isFollowed = true;
+            log = followed.log();
+            leaderEpoch = followed.leaderEpoch();
+            isStillLed = () -> metadata.followerReads().isStillReadable(followed);
+            followed.checkEpoch(asked.currentLeaderEpoch());
+        }
+        return isFollowed;
     }
 
     /**
@@ -159,6 +183,17 @@ final class FetchedPartition implements Runnable {
         limit = committed ? stable : high;
         found = new PartitionData().setPartitionIndex(asked.partition()).setHighWatermark(high).setLastStableOffset(stable)
                 .setLogStartOffset(log.startOffset()).setRecords(MemoryRecords.EMPTY).setAbortedTransactions(committed ? List.of() : null);
+        if (preferredReplica >= 0) {
+            found.setPreferredReadReplica(preferredReplica);
+            return 0;
+        }
+        // Both send the consumer back to the leader. OFFSET_OUT_OF_RANGE could make it reset an offset that is valid.
+        if (isFollowed && offset > log.endOffset()) {
+            throw new OffsetNotAvailableException(partition + ": this follower does not have offset " + offset + " yet");
+        }
+        if (isFollowed && offset < log.startOffset()) {
+            throw new NotLeaderOrFollowerException(partition + ": this follower no longer has offset " + offset);
+        }
         if (asked.lastFetchedEpoch() >= 0) {
             EpochEndOffset diverging = diverging();
             if (diverging != null) {
@@ -201,9 +236,9 @@ final class FetchedPartition implements Runnable {
         return found;
     }
 
-    /** An error or another history than the client's, which it must hear of at once. */
+    /** An error, another history than the client's or a nearer replica, which it must hear of at once. */
     boolean isUrgent() {
-        return found.errorCode() != Errors.NONE.code() || found.divergingEpoch().epoch() >= 0;
+        return found.errorCode() != Errors.NONE.code() || found.divergingEpoch().epoch() >= 0 || found.preferredReadReplica() >= 0;
     }
 
     /** Whether the client should know better where the leader is. */

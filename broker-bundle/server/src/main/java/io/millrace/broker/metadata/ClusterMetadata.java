@@ -44,6 +44,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     private final MetadataWriter writer;
     private final TopicChanges topicChanges;
     private final ConfigChanges configChanges;
+    private final FollowerReads followerReads;
     private volatile BooleanSupplier mayLead = () -> true;
     private volatile BiPredicate<Uuid, Integer> uncleanElection = (_, _) -> false;
 
@@ -55,6 +56,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         this.writer = new MetadataWriter(self.id(), () -> mayLead.getAsBoolean());
         this.topicChanges = new TopicChanges(writer, follower, store);
         this.configChanges = new ConfigChanges(writer, follower, self.idString());
+        this.followerReads = new FollowerReads(self.id(), follower.replicas(), this::mayLead);
     }
 
     /**
@@ -332,6 +334,10 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     @Override
     public void onTopicDeleted(Consumer<String> listener) {
         follower.onTopicDeleted(listener);
+    }
+
+    public FollowerReads followerReads() {
+        return followerReads;
     }
 
     public TopicChanges topicChanges() {

@@ -38,6 +38,19 @@ public interface ReplicaRoles {
      */
     void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic);
 
+    /**
+     * Returns whether consumers may read this follower's log in that leader epoch, and asks the leader to send its high
+     * watermark without delay from now on. May be called by any thread.
+     */
+    default boolean serveConsumers(PartitionLog log, int leaderEpoch) {
+        return false;
+    }
+
+    /** Returns whether a follower of this leader has not deleted the offset yet. May be called by any thread. */
+    default boolean followerRetains(PartitionLog log, int follower, long offset) {
+        return false;
+    }
+
     /** Stops the replica, because this node no longer hosts it. Its log is deleted afterwards. */
     void stopReplica(TopicPartition partition);
 

@@ -34,6 +34,7 @@ record FollowerCursor(ReplicateAck.Progress progress, long awaited, long highWat
     /** Whether the result must be sent at once, even without records. */
     boolean isUrgent(FetchResult result) {
         return result.diverging() != null
+                || progress.hasConsumers() && result.highWatermark() > highWatermark
                 || result.awaited() > Math.max(awaited, progress.journaled())
                 || result.startOffset() > position().offset()
                 || result.startOffset() > Math.max(logStartOffset, progress.logStartOffset());

@@ -21,6 +21,8 @@ final class FollowerReplica {
     private final int leaderEpoch;
     private volatile long highWatermark;
     private volatile boolean mayMissTombstones;
+    private volatile boolean matchesLeader;
+    private volatile boolean hasConsumers;
 
     FollowerReplica(PartitionId id, PartitionLog log, int leaderEpoch, long highWatermark) {
         this.id = id;
@@ -56,10 +58,25 @@ final class FollowerReplica {
         return highWatermark;
     }
 
+    /** @see FollowerState#readable */
+    boolean isReadable() {
+        // The leader sends nothing for a partition that has never had a record.
+        return log.isOnline() && (matchesLeader || log.endOffset() == 0);
+    }
+
+    /** Records that consumers read this replica. Returns false if that was already known. */
+    boolean markHasConsumers() {
+        if (hasConsumers) {
+            return false;
+        }
+        hasConsumers = true;
+        return true;
+    }
+
     ReplicateAck.Progress progress() {
         // Read in this order, so that records appended in between are not reported as stored.
         long stored = log.storedOffset();
-        return new ReplicateAck.Progress(id, state.position(logView), stored, log.startOffset());
+        return new ReplicateAck.Progress(id, state.position(logView), stored, log.startOffset(), hasConsumers);
     }
 
     /**
@@ -88,9 +105,14 @@ final class FollowerReplica {
             }
         }
         state.onStepDone(result, logView);
+        // Before the high watermark, which wakes the consumers.
+        matchesLeader = state.readable().isPresent();
         if (state.highWatermark() != highWatermark) {
             highWatermark = state.highWatermark();
             log.follow(highWatermark);
+            if (hasConsumers) {
+                log.notifyListeners();
+            }
         }
         // This comes last, because only records below the high watermark can be deleted.
         advanceLogStart(start);

@@ -38,6 +38,7 @@ final class LeaderReplica implements CommitTracker {
 
     private boolean ended;
     private volatile boolean isLatestOffsetKnown;
+    private volatile boolean announcesHighWatermarks;
 
     private LeaderReplica(PartitionId id, PartitionLog log, LongSupplier clock, LeaderState state) {
         this.id = id;
@@ -86,6 +87,20 @@ final class LeaderReplica implements CommitTracker {
 
     void addListener(Listener follower) {
         followers.add(follower);
+    }
+
+    /** Notifies the listeners of each new high watermark from now on, because consumers read from a follower. */
+    void announceHighWatermarks() {
+        announcesHighWatermarks = true;
+    }
+
+    long followerLogStartOffset(int follower) {
+        lock.lock();
+        try {
+            return state.logStartOffset(follower);
+        } finally {
+            lock.unlock();
+        }
     }
 
     void removeListener(Listener follower) {
@@ -151,8 +166,10 @@ final class LeaderReplica implements CommitTracker {
         List<Runnable> due;
         long readable;
         boolean isKnown;
+        long before;
         lock.lock();
         try {
+            before = state.highWatermark();
             change.run();
             if (!ended) {
                 state.journaled(log.storedOffset(), clock.getAsLong());
@@ -167,6 +184,9 @@ final class LeaderReplica implements CommitTracker {
         // Set this afterwards, so that a thread that sees the flag also sees the high watermark.
         isLatestOffsetKnown = isKnown;
         due.forEach(Runnable::run);
+        if (announcesHighWatermarks && readable > before) {
+            followers.forEach(follower -> follower.onUpdate(id));
+        }
     }
 
     boolean countsForHighWatermark(int follower) {

@@ -54,6 +54,11 @@ public final class LeaderState {
     private long highWatermark;
     private boolean isrChangeInFlight;
     private boolean ended;
+    /**
+     * Whether all replicas were in the ISR and had everything at the last check, and nothing has changed since. Time
+     * alone cannot shrink such an ISR, so the periodic check of an idle partition costs next to nothing.
+     */
+    private boolean isCalm;
 
     /**
      * @param appended the log end offset
@@ -108,6 +113,7 @@ public final class LeaderState {
             isrChangeInFlight = false;
         }
         assigned = next;
+        isCalm = false;
         for (int replica : next.state().replicas()) {
             followers.computeIfAbsent(replica, _ -> {
                 FollowerProgress unknown = FollowerProgress.unknown(-1, false, leaderPosition(now));
@@ -126,6 +132,7 @@ public final class LeaderState {
      * @param isAwaited whether the producer waits for the commit; consumers then do not see the records before it
      */
     public void appended(long end, boolean isAwaited, long now) {
+        isCalm = false;
         appended = end;
         if (isAwaited) {
             awaited = end;
@@ -141,6 +148,7 @@ public final class LeaderState {
 
     /** Records a follower's progress. */
     public void fetched(FollowerFetch fetch, long now) {
+        isCalm = false;
         if (followers.computeIfPresent(fetch.replica(), (_, progress) -> progress.with(fetch, leaderPosition(now)))
                 == null) {
             earlyFetches.put(fetch.replica(), fetch);
@@ -151,6 +159,11 @@ public final class LeaderState {
     /** Records a follower's log start offset. */
     public void updateLogStartOffset(int replica, long offset) {
         logStartOffsets.put(replica, offset);
+    }
+
+    /** Returns a follower's log start offset; 0 before it has reported one. */
+    long logStartOffset(int replica) {
+        return logStartOffsets.getOrDefault(replica, 0L);
     }
 
     /** Returns the offset up to which all required replicas have the records on stable storage. */
@@ -227,7 +240,7 @@ public final class LeaderState {
      * response.
      */
     public Optional<IsrChangeRequest> proposeIsrChange(long now) {
-        if (isrChangeInFlight || ended) {
+        if (isrChangeInFlight || ended || isCalm) {
             return Optional.empty();
         }
         Map<Integer, Long> members = new HashMap<>();
@@ -244,6 +257,13 @@ public final class LeaderState {
         }
         if (members.keySet().equals(Set.copyOf(assigned.state().isr()))
                 && members.keySet().containsAll(proposedIsr)) {
+            isCalm = members.size() == followers.size()
+                    && followers.entrySet().stream()
+                            .allMatch(follower -> follower.getKey() == self
+                                    || leaderPosition(now)
+                                            .isReached(
+                                                    follower.getValue().appended(),
+                                                    follower.getValue().journaled()));
             return Optional.empty();
         }
         isrChangeInFlight = true;

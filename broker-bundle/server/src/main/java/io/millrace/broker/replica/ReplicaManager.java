@@ -46,11 +46,12 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
     private final Map<PartitionId, PartitionLog> replicated = new ConcurrentHashMap<>();
     /** The logs of partitions without a leader. */
     private final Map<PartitionId, Supplier<ReplicaLogInfo>> offline = new ConcurrentHashMap<>();
-    /** Confined to the thread that assigns roles, as are the following fields. */
-    private final Map<PartitionId, FollowerReplica> followerReplicas = new HashMap<>();
 
-    private final Map<PartitionId, ReplicaReceiver> receivers = new HashMap<>();
+    private final Map<PartitionId, FollowerReplica> followerReplicas = new ConcurrentHashMap<>();
+    private final Map<PartitionId, ReplicaReceiver> receivers = new ConcurrentHashMap<>();
+    /** Confined to the thread that assigns roles, as are the following fields. */
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
+
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
     /** Logs that this process has found in sync, or has truncated for a repair. */
     private final Set<PartitionId> upToDate = new HashSet<>();
@@ -246,6 +247,27 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
         return leader == null
                 ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
                 : leader.deleted(offset);
+    }
+
+    @Override
+    public boolean serveConsumers(PartitionLog log, int leaderEpoch) {
+        PartitionId id = new PartitionId(log.topicId(), log.topicPartition().partition());
+        FollowerReplica follower = followerReplicas.get(id);
+        ReplicaReceiver receiver = receivers.get(id);
+        if (follower == null || receiver == null || follower.leaderEpoch() != leaderEpoch) {
+            return false;
+        }
+        if (follower.markHasConsumers()) {
+            receiver.scheduleAck(id);
+        }
+        return follower.isReadable();
+    }
+
+    @Override
+    public boolean followerRetains(PartitionLog log, int follower, long offset) {
+        LeaderReplica leader = leaderReplicas.get(
+                new PartitionId(log.topicId(), log.topicPartition().partition()));
+        return leader != null && leader.followerLogStartOffset(follower) <= offset;
     }
 
     private PartitionId id(PartitionLog log, TopicImage topic) {

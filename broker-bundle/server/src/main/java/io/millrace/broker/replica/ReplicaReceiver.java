@@ -77,7 +77,7 @@ final class ReplicaReceiver implements AutoCloseable {
         return replicas.isEmpty();
     }
 
-    private synchronized void scheduleAck(PartitionId partition) {
+    synchronized void scheduleAck(PartitionId partition) {
         if (pendingAcks.add(partition)) {
             notifyAll();
         }
@@ -131,6 +131,8 @@ final class ReplicaReceiver implements AutoCloseable {
         ReplicateRequest request = ReplicateRequest.read(message);
         List<FollowerReplica> awaited = new ArrayList<>();
         List<PartitionId> done = new ArrayList<>();
+        List<PartitionId> notLed = new ArrayList<>();
+        List<PartitionId> failed = new ArrayList<>();
         for (ReplicateRequest.Part part : request.parts()) {
             ByteBuffer records = message.slice(message.position(), part.bytes());
             message.position(message.position() + part.bytes());
@@ -140,7 +142,7 @@ final class ReplicaReceiver implements AutoCloseable {
             }
             if (part.result() == null) {
                 // One of the two nodes does not know the current leader epoch yet.
-                scheduleAckAfter(part.partition(), RETRY_BACKOFF_MS);
+                notLed.add(part.partition());
                 continue;
             }
             try {
@@ -157,9 +159,11 @@ final class ReplicaReceiver implements AutoCloseable {
                             leader,
                             e.getMessage());
                 }
-                scheduleAckAfter(part.partition(), ERROR_BACKOFF_MS);
+                failed.add(part.partition());
             }
         }
+        scheduleAcksAfter(notLed, RETRY_BACKOFF_MS);
+        scheduleAcksAfter(failed, ERROR_BACKOFF_MS);
         // One disk write covers all of them.
         awaited.forEach(partition -> partition.log().requestDurable());
         synchronized (this) {
@@ -180,11 +184,18 @@ final class ReplicaReceiver implements AutoCloseable {
         return replicas.get(partition);
     }
 
-    private void scheduleAckAfter(PartitionId partition, long millis) {
+    /** Uses one thread for all, because a leader change can affect thousands of partitions. */
+    private void scheduleAcksAfter(List<PartitionId> partitions, long millis) {
+        if (partitions.isEmpty()) {
+            return;
+        }
         Thread.ofVirtual().start(() -> {
             try {
                 Thread.sleep(millis);
-                scheduleAck(partition);
+                synchronized (this) {
+                    pendingAcks.addAll(partitions);
+                    notifyAll();
+                }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }

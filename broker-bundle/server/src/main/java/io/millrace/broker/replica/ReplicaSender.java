@@ -127,6 +127,9 @@ final class ReplicaSender {
             return;
         }
         leader.addListener(listener);
+        if (progress.hasConsumers()) {
+            leader.announceHighWatermarks();
+        }
         try {
             if (diverging(leader.log(), position) == null
                     && position.offset() <= leader.log().endOffset()) {

@@ -30,4 +30,25 @@ class ReplicateAckTest {
         assertThat(ReplicateAck.read(bytes.limit(bytes.limit() - 2 * Long.BYTES)))
                 .isEqualTo(ack(ReplicateAck.UNKNOWN_LOG_START, ReplicateAck.UNKNOWN_LOG_START));
     }
+
+    @Test
+    void aFollowerWithConsumersGetsEachHighWatermarkAtOnce() {
+        PartitionId partition = new PartitionId(new Uuid(1, 1), 0);
+        FetchPosition position = new FetchPosition(0, 5, 0);
+        ReplicateAck ack = ReplicateAck.read(new ReplicateAck(
+                        1,
+                        List.of(
+                                new ReplicateAck.Progress(partition, position, 5, 0),
+                                new ReplicateAck.Progress(partition, position, 5, 0, true)))
+                .bytes());
+        FetchResult committed = new FetchResult(0, 5, 5, null);
+
+        assertThat(ack.progress())
+                .map(progress -> FollowerCursor.of(progress, null).isUrgent(committed))
+                .containsExactly(false, true);
+        assertThat(FollowerCursor.of(ack.progress().getLast(), null)
+                        .afterSending(committed)
+                        .isUrgent(committed))
+                .isFalse();
+    }
 }

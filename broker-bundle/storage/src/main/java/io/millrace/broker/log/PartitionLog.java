@@ -222,6 +222,10 @@ public interface PartitionLog {
 
     void removeListener(Runnable moved);
 
+    /** Runs the listeners. {@link #follow} does not, because most followers have no consumers. */
+    default void notifyListeners() {
+    }
+
     /** Where a batch comes from, which decides how far it is trusted. */
     enum Origin {
         /** A client: control batches and producer epochs of others are refused. */

@@ -388,6 +388,11 @@ final class SegmentedLog implements PartitionLog {
     }
 
     @Override
+    public void notifyListeners() {
+        offsets.tell();
+    }
+
+    @Override
     public int leaderEpoch() {
         return epochs.latest();
     }
