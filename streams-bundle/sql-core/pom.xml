@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-sql-grammar</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

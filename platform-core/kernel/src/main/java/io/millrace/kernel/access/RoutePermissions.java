@@ -99,7 +99,7 @@ public final class RoutePermissions {
                             "GET /jobs/*/stores",
                             "GET /admin/loggers",
                             "GET /admin/loggers/*"),
-                    routes(Permission.AUTHENTICATED, "GET /status/kafka"),
+                    routes(Permission.AUTHENTICATED, "GET /status/kafka", "POST /sql"),
                     routes(
                             Permission.VIEW,
                             "GET /console/data/node",

@@ -18,6 +18,7 @@ final class Arguments {
 
     private final Call call;
     private final Evaluator[] evaluators;
+    private final boolean[] computed;
     private final Object[] values;
     private List<Object> cachedFor;
     private Object cached;
@@ -26,14 +27,13 @@ final class Arguments {
     Arguments(Call call, Evaluator[] evaluators) {
         this.call = call;
         this.evaluators = evaluators;
+        this.computed = ExpressionCompiler.computed(call.arguments());
         boolean hasContext = Routines.get(call.function()).context() != Routine.Context.NONE;
         this.values = new Object[evaluators.length - (hasContext ? 1 : 0)];
     }
 
     Arguments load(Object[] row) {
-        for (int i = 0; i < values.length; i++) {
-            values[i] = evaluators[i].evaluate(row);
-        }
+        ExpressionCompiler.evaluateAll(evaluators, computed, row, values);
         return this;
     }
 
@@ -52,6 +52,11 @@ final class Arguments {
 
     Object get(int index) {
         return values[index];
+    }
+
+    /** Lets go of the values, which may be large. */
+    void clear() {
+        Arrays.fill(values, null);
     }
 
     /** Returns a copy of the values from an index on. */

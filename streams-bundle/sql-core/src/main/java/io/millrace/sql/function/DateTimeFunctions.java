@@ -110,8 +110,11 @@ final class DateTimeFunctions {
             return Interval.of(days / 30, days % 30, a.micros());
         });
         routines.unary("justify_interval(interval) interval", (Interval a) -> {
-            Interval days = justifyHours(Interval.of(0, a.months() * 30L + a.days(), a.micros()));
-            return new Interval(days.days() / 30, days.days() % 30, days.micros());
+            long days = a.months() * 30L + a.days() + a.micros() / DateTimes.DAY;
+            // Only the sign of the days decides whether the time borrows one of them.
+            Interval rest = justifyHours(new Interval(0, Long.signum(days), a.micros() % DateTimes.DAY));
+            days += rest.days() - Long.signum(days);
+            return Interval.of(days / 30, days % 30, rest.micros());
         });
         routines.binary(
                 "date_trunc(text,interval) interval", (String unit, Interval a) -> DateTimeFields.truncate(unit, a));

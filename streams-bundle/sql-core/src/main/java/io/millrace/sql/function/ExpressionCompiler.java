@@ -42,13 +42,33 @@ public final class ExpressionCompiler {
 
     public UnaryOperator<Object[]> projection(List<Expr> expressions) {
         Evaluator[] evaluators = compileAll(expressions);
+        boolean[] computed = computed(expressions);
         return row -> {
             Object[] values = new Object[evaluators.length];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = evaluators[i].evaluate(row);
-            }
+            evaluateAll(evaluators, computed, row, values);
             return values;
         };
+    }
+
+    /** Returns which expressions may create a large value. */
+    static boolean[] computed(List<Expr> expressions) {
+        boolean[] computed = new boolean[expressions.size()];
+        for (int i = 0; i < computed.length; i++) {
+            computed[i] = expressions.get(i) instanceof Call call && call.type().size() < 0;
+        }
+        return computed;
+    }
+
+    /** Limits the total size, because many values of the largest size would fill the heap. */
+    static void evaluateAll(Evaluator[] evaluators, boolean[] computed, Object[] row, Object[] values) {
+        long length = 0;
+        for (int i = 0; i < values.length; i++) {
+            values[i] = evaluators[i].evaluate(row);
+            if (computed[i] && values.length > 2) {
+                length += Values.length(values[i]);
+                Values.checkLength(length);
+            }
+        }
     }
 
     public Function<Object[], Iterable<Object[]>> expander(Plan.Expand node) {

@@ -126,7 +126,11 @@ public final class Routines {
     void lenient(String declaration, Function<Arguments, Object> function) {
         add(declaration, (call, evaluators) -> {
             Arguments arguments = new Arguments(call, evaluators);
-            return row -> function.apply(arguments.load(row));
+            return row -> {
+                Object result = function.apply(arguments.load(row));
+                arguments.clear();
+                return result;
+            };
         });
     }
 }

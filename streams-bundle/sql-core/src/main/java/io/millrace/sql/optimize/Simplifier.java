@@ -32,6 +32,9 @@ final class Simplifier {
         Expr simplified = Exprs.mapChildren(expr, Simplifier::simplify);
         return switch (simplified) {
             case Expr.Subquery subquery -> subquery.withPlan(simplify(subquery.plan()));
+            case Call call
+            when call.arguments().stream().allMatch(Literal.class::isInstance) && !Exprs.isVolatile(call) ->
+                evaluate(call);
             case Call call when call.function().equals(Expr.AND) -> Exprs.and(Exprs.conjuncts(call));
             case Call call
             when call.function().equals(Expr.OR) ->
@@ -41,9 +44,7 @@ final class Simplifier {
             case Call call
             when call.function().equals(Expr.NOT) && Exprs.isCall(call.argument(0), Expr.NOT) ->
                 ((Call) call.argument(0)).argument(0);
-            case Call call
-            when call.arguments().stream().allMatch(Literal.class::isInstance) && !Exprs.isVolatile(call) ->
-                evaluate(call);
+
             default -> simplified;
         };
     }
@@ -55,8 +56,9 @@ final class Simplifier {
         }
         List<List<Expr>> alternatives = Exprs.map(terms, Exprs::conjuncts);
         List<Expr> common = alternatives.getFirst().stream()
-                .filter(term ->
-                        alternatives.stream().allMatch(other -> other.contains(term)) && !Exprs.isVolatile(term))
+                .filter(term -> alternatives.stream().allMatch(other -> other.contains(term))
+                        && !Exprs.columns(term).isEmpty()
+                        && !Exprs.isVolatile(term))
                 .toList();
         List<Expr> rest = Exprs.map(
                 alternatives,

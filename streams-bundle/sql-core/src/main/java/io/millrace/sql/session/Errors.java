@@ -18,6 +18,7 @@ public final class Errors {
     public static SqlException forClient(Throwable failure, String statement) {
         SqlException error = switch (failure) {
             case SqlException known -> known;
+            case OutOfMemoryError _ -> SqlState.OUT_OF_MEMORY.error("the node ran out of memory for this statement");
             case StackOverflowError _ -> SqlState.STATEMENT_TOO_COMPLEX.error("the statement is nested too deeply");
             default -> {
                 // The message, and those of the causes, could quote a password.

@@ -30,6 +30,7 @@ final class ArrayText {
         } else {
             do {
                 String element = reader.element();
+                Values.checkLength(16L * elements.size());
                 elements.add(element == null ? null : parser.apply(element));
             } while (reader.text.charAt(reader.at++) == ',');
         }

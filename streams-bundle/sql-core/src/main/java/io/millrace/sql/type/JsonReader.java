@@ -10,9 +10,11 @@ import java.util.Map;
 public final class JsonReader {
 
     static final int MAX_DEPTH = 500;
+    private static final int MAX_NODES = 1 << 20;
 
     private final String text;
     private int at;
+    private long nodes;
 
     private JsonReader(String text) {
         this.text = text;
@@ -64,6 +66,10 @@ public final class JsonReader {
     }
 
     private Object value(int depth) {
+        // A node takes many times the memory of its text.
+        if (++nodes > MAX_NODES) {
+            throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("JSON has more than " + MAX_NODES + " elements");
+        }
         if (depth > MAX_DEPTH) {
             throw Jsonb.tooDeep();
         }
@@ -120,7 +126,9 @@ public final class JsonReader {
             }
             digits();
         }
-        return Numbers.parseNumeric(text.substring(start, at));
+        BigDecimal number = Numbers.parseNumeric(text.substring(start, at));
+        nodes += number.precision() / 16;
+        return number;
     }
 
     private void digits() {

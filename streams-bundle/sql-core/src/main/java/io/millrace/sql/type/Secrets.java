@@ -1,9 +1,7 @@
 package io.millrace.sql.type;
 
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Hides the passwords in text that is about to be shown, logged or stored. */
 public final class Secrets {
@@ -19,8 +17,7 @@ public final class Secrets {
     private Secrets() {}
 
     public static boolean isSecretName(String setting) {
-        return Stream.of("password", "secret", "token", "jaas.config")
-                .anyMatch(setting.toLowerCase(Locale.ROOT)::contains);
+        return io.millrace.api.text.SecretSettings.isSecretKey(setting);
     }
 
     /** Masks a text that is one URL, whose password may hold any character. */

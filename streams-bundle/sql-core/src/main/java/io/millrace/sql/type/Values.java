@@ -122,11 +122,25 @@ public final class Values {
         return size;
     }
 
+    /** Estimates the length that {@link #checkLength} limits. */
+    public static int length(Object value) {
+        if (value instanceof String text) {
+            return text.length();
+        }
+        if (value instanceof Bytes bytes) {
+            return bytes.value().length;
+        }
+        if (value instanceof Jsonb || value instanceof Collection) {
+            return (int) Math.min(MAX_LENGTH, size(value) / 8);
+        }
+        return 0;
+    }
+
     /** Fails if a value of this length would be too large. */
     public static void checkLength(long length) {
         if (length > MAX_LENGTH) {
             throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-                    "a value would exceed the limit of " + (MAX_LENGTH >> 20) + " MiB");
+                    "a value or a row would exceed the limit of " + (MAX_LENGTH >> 20) + " MiB");
         }
     }
 }

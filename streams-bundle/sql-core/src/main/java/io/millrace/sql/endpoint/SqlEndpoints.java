@@ -1,0 +1,108 @@
+package io.millrace.sql.endpoint;
+
+import io.millrace.api.broker.Access;
+import io.millrace.api.config.NodeConfig;
+import io.millrace.api.http.HttpResource;
+import io.millrace.sql.catalog.Backend;
+import io.millrace.sql.exec.MemoryPool;
+import io.millrace.sql.rest.SqlResource;
+import io.millrace.sql.session.SqlLimits;
+import io.millrace.sql.wire.Authenticator;
+import io.millrace.sql.wire.SqlServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ways in which clients reach SQL. Parser, functions and backend are loaded with the first statement. */
+public final class SqlEndpoints implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SqlEndpoints.class);
+    private static final String LISTEN = "sql.listen";
+    private static final String MEMORY = "sql.query.memory.bytes";
+
+    private final SqlResource resource;
+    /** Null if the node does not listen. */
+    private final SqlServer server;
+
+    /** @throws IOException if {@code sql.listen} was given and cannot be used */
+    public SqlEndpoints(BundleContext context, Backend.Factory backends) throws IOException {
+        NodeConfig config = NodeConfig.of(context);
+        ServiceReference<Access> reference = context.getServiceReference(Access.class);
+        Authenticator authenticator =
+                reference == null ? Authenticator.NONE : Authenticator.of(context.getService(reference));
+        long memory = Math.min(
+                positive(config, MEMORY),
+                config.givenKeys().contains(MEMORY)
+                        ? Long.MAX_VALUE
+                        : Runtime.getRuntime().maxMemory() / 4);
+        SqlLimits limits = new SqlLimits(
+                (int) positive(config, "sql.max.connections"),
+                (int) positive(config, "sql.max.statement.bytes"),
+                new MemoryPool(memory));
+        boolean given = config.givenKeys().contains(LISTEN);
+        // Without a broker there are no users, and an open port could bypass the authentication of the REST API.
+        server =
+                reference == null && !given ? null : listen(config.get(LISTEN), given, authenticator, backends, limits);
+        resource = new SqlResource(backends, limits, authenticator::credentialVersion);
+        context.registerService(HttpResource.class, resource, null);
+    }
+
+    private static long positive(NodeConfig config, String key) {
+        if (config.getLong(key) < 1) {
+            throw new IllegalArgumentException(key + "=" + config.get(key) + " must be positive");
+        }
+        return config.getLong(key);
+    }
+
+    /** Returns null if the value is empty, or if it is the default and its port is taken. */
+    static SqlServer listen(
+            String value, boolean given, Authenticator authenticator, Backend.Factory backends, SqlLimits limits)
+            throws IOException {
+        if (value.isEmpty()) {
+            return null;
+        }
+        Matcher parts = Pattern.compile("\\[?([^\\[\\]]*)]?:(\\d{1,5})").matcher(value);
+        if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
+            throw new IOException(LISTEN + "=" + value + " is not host:port, such as 127.0.0.1:6875");
+        }
+        InetSocketAddress address = new InetSocketAddress(
+                parts.group(1).isEmpty() ? "0.0.0.0" : parts.group(1), Integer.parseInt(parts.group(2)));
+        if (address.isUnresolved()) {
+            throw new IOException(LISTEN + "=" + value + " names an unknown host");
+        }
+        if (!address.getAddress().isLoopbackAddress() && !authenticator.isRequired()) {
+            throw new IOException(LISTEN + "=" + value
+                    + " would let other machines read all topics without authentication; run 'millrace"
+                    + " secure', or use a loopback address");
+        }
+        try {
+            SqlServer started = SqlServer.start(address, authenticator, backends, limits);
+            LOG.info("SQL for PostgreSQL clients at {}:{}", value.substring(0, value.lastIndexOf(':')), started.port());
+            return started;
+        } catch (IOException e) {
+            if (given) {
+                throw new IOException(
+                        LISTEN + "=" + value + " cannot be bound: " + e.getMessage() + "; choose another address", e);
+            }
+            LOG.info(
+                    "PostgreSQL clients cannot connect to this node, because {} is taken; set {} to another address."
+                            + " 'millrace sql' works anyway",
+                    value,
+                    LISTEN);
+            return null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        resource.close();
+        if (server != null) {
+            server.close();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The REST route that {@code millrace sql} and the console use. */
+package io.millrace.sql.rest;

@@ -1,0 +1,120 @@
+package io.millrace.sql.wire;
+
+import io.millrace.sql.catalog.Backend;
+import io.millrace.sql.session.SqlLimits;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The listener for PostgreSQL clients. Each connection has a virtual thread. */
+public final class SqlServer implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
+    /** Sockets beyond the limit on sessions, for cancel requests and for telling a client about that limit. */
+    private static final int SPARE_SOCKETS = 100;
+
+    private static final int LOGIN_CHECK_MILLIS = 5000;
+
+    final Authenticator authenticator;
+    final Backend.Factory backends;
+    final SqlLimits limits;
+    final Semaphore sessions;
+
+    private final ServerSocket listener;
+    private final Predicate<InetAddress> local;
+    private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
+
+    /** @param local whether an address is that of a client on this machine */
+    SqlServer(
+            InetSocketAddress address,
+            Authenticator authenticator,
+            Backend.Factory backends,
+            SqlLimits limits,
+            Predicate<InetAddress> local)
+            throws IOException {
+        this.authenticator = authenticator;
+        this.backends = backends;
+        this.limits = limits;
+        this.local = local;
+        sessions = new Semaphore(limits.connections());
+        listener = new ServerSocket(address.getPort(), SPARE_SOCKETS, address.getAddress());
+    }
+
+    /** @throws IOException if the address cannot be bound */
+    public static SqlServer start(
+            InetSocketAddress address, Authenticator authenticator, Backend.Factory backends, SqlLimits limits)
+            throws IOException {
+        return new SqlServer(address, authenticator, backends, limits, InetAddress::isLoopbackAddress).start();
+    }
+
+    SqlServer start() {
+        Thread.ofVirtual().name("sql-listener").start(this::listen);
+        return this;
+    }
+
+    public int port() {
+        return listener.getLocalPort();
+    }
+
+    boolean isLocal(Socket socket) {
+        return local.test(socket.getInetAddress());
+    }
+
+    private void listen() {
+        long lastCheck = System.nanoTime();
+        while (!listener.isClosed()) {
+            try {
+                if (System.nanoTime() - lastCheck >= TimeUnit.MILLISECONDS.toNanos(LOGIN_CHECK_MILLIS)) {
+                    lastCheck = System.nanoTime();
+                    connections.forEach(ClientConnection::checkLogin);
+                }
+                listener.setSoTimeout(connections.isEmpty() ? 0 : LOGIN_CHECK_MILLIS);
+                accept(listener.accept());
+            } catch (SocketTimeoutException e) {
+                // It is time to check the logins.
+            } catch (IOException | RuntimeException e) {
+                if (!listener.isClosed()) {
+                    LOG.warn("Could not accept an SQL connection: {}", e.toString());
+                    java.util.concurrent.locks.LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+                }
+            }
+        }
+        connections.forEach(ClientConnection::close);
+    }
+
+    private void accept(Socket socket) {
+        ClientConnection connection = new ClientConnection(this, socket);
+        if (connections.size() >= (long) limits.connections() + SPARE_SOCKETS) {
+            connection.close();
+            return;
+        }
+        connections.add(connection);
+        Thread.ofVirtual().name("sql-connection").start(() -> {
+            try {
+                connection.run();
+            } finally {
+                connections.remove(connection);
+            }
+        });
+    }
+
+    void cancel(int processId, int secret) {
+        connections.forEach(connection -> connection.cancel(processId, secret));
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        connections.forEach(ClientConnection::close);
+    }
+}
