@@ -63,6 +63,7 @@
     <jackson.version>2.21.9</jackson.version>
     <jackson.annotations.version>2.21</jackson.annotations.version>
     <antlr.version>4.13.2</antlr.version>
+    <jline.version>3.26.3</jline.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>

@@ -17,6 +17,8 @@
     </dependency>
     <!-- Provided by the Kafka bundle, which bin/millrace puts on the class path of commands but never of a node. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId><scope>provided</scope></dependency>
+    <!-- Provided in lib/sql, which bin/millrace puts on the class path of `millrace sql` only. -->
+    <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>

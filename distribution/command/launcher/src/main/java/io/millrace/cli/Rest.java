@@ -1,7 +1,9 @@
 package io.millrace.cli;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -63,7 +65,42 @@ final class Rest {
         return send(method, path, null, Json.line(json).getBytes(StandardCharsets.UTF_8), ANSWER_MILLIS);
     }
 
+    /** Receives the lines of a streamed response. */
+    interface Lines {
+        /**
+         * @param hasMore whether more of the response has already arrived
+         * @return whether to go on
+         */
+        boolean accept(String line, boolean hasMore) throws IOException;
+    }
+
+    /** @return whether the response was read to its end; otherwise the connection is closed */
+    boolean postForLines(String path, Object json, Lines lines) throws IOException {
+        return (Boolean) send("POST", path, null, Json.line(json).getBytes(StandardCharsets.UTF_8), ANSWER_MILLIS, lines);
+    }
+
+    private static boolean read(HttpURLConnection connection, Lines lines) throws IOException {
+        try {
+            BufferedReader body = new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8));
+            for (String line = body.readLine(); line != null; line = body.readLine()) {
+                if (!lines.accept(line, body.ready())) {
+                    connection.disconnect();
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException broken) {
+            connection.disconnect();
+            throw new IOException("the response from the node broke off: " + broken.getMessage(), broken);
+        }
+    }
+
     private Object send(String method, String path, Path file, byte[] json, int answerMillis) throws IOException {
+        return send(method, path, file, json, answerMillis, null);
+    }
+
+    /** @param lines null to read the whole response at once */
+    private Object send(String method, String path, Path file, byte[] json, int answerMillis, Lines lines) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
         login.apply(connection);
         connection.setConnectTimeout(CONNECT_MILLIS);
@@ -90,6 +127,9 @@ final class Rest {
                 connection.getOutputStream().close();
             }
             int status = connection.getResponseCode();
+            if (status / 100 == 2 && lines != null) {
+                return read(connection, lines);
+            }
             if (status / 100 == 2) {
                 try (InputStream body = connection.getInputStream()) {
                     byte[] answer = body.readAllBytes();
