@@ -22,7 +22,7 @@ import {userMenu} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PAGES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
+const PAGES = {'': 'Flow', topics: 'Topics', sql: 'SQL', groups: 'Consumers', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
   nodes: 'Nodes'};
 
 let view = {draw: () => nothing, close: () => {}};
@@ -42,7 +42,8 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case 'copies': return new Copies();
     case 'plugins': return name === undefined ? new Plugins() : new Plugin(name);
     case 'access': return new Access();
-    // The chart library is loaded only for this page.
+    // The chart library is loaded only for these pages.
+    case 'sql': return new (await import('./sql.js')).Sql();
     case 'nodes': return new (await import('./nodes.js')).Nodes();
     default: return {draw: () => empty(`Page not found: #/${kind}`), close: () => {}};
   }
