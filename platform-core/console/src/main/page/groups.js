@@ -12,11 +12,12 @@ import {View, empty, state, breadcrumbs} from './view.js';
 const groupsPath = (...parts) => path('console', 'data', 'groups', ...parts);
 /** A group that only commits offsets has no protocol. */
 const typeOf = group => group.protocol || 'consumer';
-const lagOf = partition => partition.offset === undefined || partition.end === null ? null : Math.max(0, partition.end - partition.offset);
+/** A share group reports its lag, which excludes records that were acknowledged out of order. */
+const lagOf = partition => partition.lag ?? (partition.offset === undefined || partition.end === null ? null : Math.max(0, partition.end - partition.offset));
 
 const GROUP_COLUMNS = [
   {title: 'Group', kind: 'name', value: group => group.id, cell: group => html`<a href=${link('groups', group.id)}>${group.id}</a>`},
-  {title: 'Type', value: typeOf},
+  {title: 'Type', value: group => group.type === 'Classic' ? `${typeOf(group)} (classic)` : typeOf(group)},
   {title: 'State', value: group => group.state, cell: group => state(group.state)},
   {title: 'Members', kind: 'number', value: group => group.members},
   {title: 'Lag', kind: 'number', value: group => group.lag, cell: group => count(group.lag)},
@@ -94,7 +95,7 @@ export class Group extends View {
 
 function membership(group) {
   if (group.members === null) {
-    return typeOf(group) === 'consumer' ? 'The assignments of its members cannot be read.' : `A group of type ${typeOf(group)}, not a consumer group. Its members are not shown.`;
+    return ['consumer', 'share', 'streams'].includes(typeOf(group)) ? 'The assignments of its members cannot be read.' : `A group of type ${typeOf(group)}, not a consumer group. Its members are not shown.`;
   }
   return group.members.length ? plural(group.members.length, 'member') : 'No active members';
 }

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static io.millrace.cli.Topics.row;
 
+import io.millrace.cli.GroupAdmin.Progress;
 import io.millrace.cli.record.Position;
 import java.io.IOException;
 import java.time.Clock;
@@ -10,20 +11,17 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -35,7 +33,8 @@ import picocli.CommandLine.Parameters;
         name = "group",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "List, describe or delete consumer groups, or reset their offsets.")
+        subcommands = GroupConfig.class,
+        description = "List, describe, configure or delete groups, or reset their offsets.")
 final class Groups implements Runnable {
 
     private static final Comparator<TopicPartition> ORDER =
@@ -54,42 +53,31 @@ final class Groups implements Runnable {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List consumer groups. LAG is the total over all partitions of the group.")
+            description = "List groups. LAG is the total over all partitions of the group.")
     int list(@Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
         try (Admin admin = target.admin()) {
-            List<String> names = groupIds(admin);
-            Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = names.isEmpty()
-                    ? Map.of()
-                    : KafkaResults.await(admin.listConsumerGroupOffsets(names.stream()
-                                    .collect(Collectors.toMap(
-                                            Function.identity(), _ -> new ListConsumerGroupOffsetsSpec())))
-                            .all());
+            GroupAdmin groups = new GroupAdmin(admin);
+            Map<String, GroupType> types = groups.list();
+            Map<String, Map<TopicPartition, Progress>> progress = groups.progress(types);
             Map<TopicPartition, Long> ends = endOffsets(
                     admin,
-                    committed.values().stream()
+                    progress.values().stream()
                             .flatMap(offsets -> offsets.keySet().stream())
                             .distinct()
                             .toList());
-            Map<String, ConsumerGroupDescription> groups =
-                    KafkaResults.await(admin.describeConsumerGroups(names).all());
+            Map<String, GroupView> views = groups.describe(types);
             List<Map<String, Object>> rows = new ArrayList<>();
-            for (String name : names) {
-                ConsumerGroupDescription group = groups.get(name);
-                Map<TopicPartition, OffsetAndMetadata> offsets = committed.getOrDefault(name, Map.of());
-                long lag = 0;
-                for (Map.Entry<TopicPartition, OffsetAndMetadata> offset : offsets.entrySet()) {
-                    lag += offset.getValue() == null
-                            ? 0
-                            : Math.max(
-                                    0,
-                                    ends.getOrDefault(offset.getKey(), 0L)
-                                            - offset.getValue().offset());
-                }
+            for (String name : types.keySet()) {
+                GroupView group = views.get(name);
+                Map<TopicPartition, Progress> offsets = progress.get(name);
+                long lag = offsets.entrySet().stream()
+                        .mapToLong(offset -> offset.getValue().lagTo(ends.getOrDefault(offset.getKey(), 0L)))
+                        .sum();
                 rows.add(row(
                         "name",
                         name,
                         "state",
-                        group.groupState().toString(),
+                        group.state().toString(),
                         "members",
                         group.members().size(),
                         "topics",
@@ -97,19 +85,16 @@ final class Groups implements Runnable {
                                 .map(TopicPartition::topic)
                                 .toList()),
                         "lag",
-                        lag));
+                        lag,
+                        "type",
+                        typeName(group)));
             }
-            return output.printTable(rows, "name", "state", "members", "lag");
+            return output.printTable(rows, "name", "state", "members", "lag", "type");
         }
     }
 
-    /** Lists consumer groups only. Groups with other protocols, such as those of Connect workers, have no offsets. */
-    private static List<String> groupIds(Admin admin) throws IOException, InterruptedException {
-        return KafkaResults.await(admin.listGroups().all()).stream()
-                .filter(group -> group.protocol().isEmpty() || group.protocol().equals("consumer"))
-                .map(GroupListing::groupId)
-                .sorted()
-                .toList();
+    private static String typeName(GroupView group) {
+        return group.type().toString().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the end offsets of those partitions that still exist and have a leader. */
@@ -142,49 +127,47 @@ final class Groups implements Runnable {
             throws IOException, InterruptedException {
         String name = KafkaToolSyntax.name(spec.subcommands().get("describe"), "group", parameter, option);
         try (Admin admin = target.admin()) {
-            ConsumerGroupDescription group = describeExisting(admin, name);
-            Map<TopicPartition, OffsetAndMetadata> committed = new TreeMap<>(ORDER);
-            committed.putAll(
-                    KafkaResults.await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata()));
-            Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-            group.members()
-                    .forEach(member ->
-                            member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+            GroupAdmin groups = new GroupAdmin(admin);
+            GroupView group = groups.find(name).orElse(null);
+            if (group == null) {
+                throw groups.notFound(name);
+            }
+            Map<TopicPartition, Progress> committed = new TreeMap<>(ORDER);
+            committed.putAll(groups.progress(Map.of(name, group.type())).get(name));
+            Map<TopicPartition, List<GroupView.Member>> owners = group.owners();
             owners.keySet().forEach(partition -> committed.putIfAbsent(partition, null));
             Map<TopicPartition, Long> ends = endOffsets(admin, committed.keySet());
             List<Map<String, Object>> rows = new ArrayList<>();
-            committed.forEach((partition, offset) -> {
-                Long end = ends.get(partition);
-                MemberDescription owner = owners.get(partition);
-                rows.add(row(
-                        "topic",
-                        partition.topic(),
-                        "partition",
-                        partition.partition(),
-                        "offset",
-                        offset == null ? null : offset.offset(),
-                        "end",
-                        end,
-                        "lag",
-                        end == null || offset == null ? null : Math.max(0, end - offset.offset()),
-                        "client",
-                        owner == null ? null : owner.clientId(),
-                        "host",
-                        owner == null ? null : owner.host().replaceFirst("^/", "")));
-            });
+            committed.forEach((partition, offset) -> rows.add(row(
+                    "topic",
+                    partition.topic(),
+                    "partition",
+                    partition.partition(),
+                    "offset",
+                    offset == null ? null : offset.offset(),
+                    "end",
+                    ends.get(partition),
+                    "lag",
+                    offset == null ? null : offset.lagTo(ends.get(partition)),
+                    "client",
+                    joined(owners.get(partition), GroupView.Member::clientId),
+                    "host",
+                    joined(owners.get(partition), member -> member.host().replaceFirst("^/", "")))));
             if (output.isJson()) {
                 return output.printJson(row(
                         "name",
                         name,
                         "state",
-                        group.groupState().toString(),
+                        group.state().toString(),
                         "members",
                         group.members().size(),
                         "partitions",
-                        rows));
+                        rows,
+                        "type",
+                        typeName(group)));
             }
-            System.out.println(name + ": " + group.groupState() + ", members: "
-                    + group.members().size());
+            System.out.println(name + ": " + group.state() + ", members: "
+                    + group.members().size() + ", type: " + typeName(group));
             return output.printTable(
                     rows,
                     Map.of("offset", "CURRENT OFFSET", "end", "END OFFSET", "client", "CLIENT ID"),
@@ -196,6 +179,12 @@ final class Groups implements Runnable {
                     "client",
                     "host");
         }
+    }
+
+    private static String joined(List<GroupView.Member> members, Function<GroupView.Member, String> field) {
+        return members == null
+                ? null
+                : members.stream().map(field).distinct().sorted().collect(Collectors.joining(","));
     }
 
     @Command(
@@ -226,18 +215,21 @@ final class Groups implements Runnable {
         Position position = to.position(line);
         boolean dryRun = to.isDryRun();
         try (Admin admin = target.admin()) {
-            int members = memberCount(admin, name);
+            GroupAdmin groups = new GroupAdmin(admin);
+            Optional<GroupView> group = groups.find(name);
+            GroupType type = group.map(GroupView::type).orElse(GroupType.CLASSIC);
+            int members = group.map(found -> found.members().size()).orElse(0);
             if (members > 0 && !dryRun) {
                 throw new IOException("group " + name + " has " + members
                         + (members == 1 ? " active member; stop it" : " active members; stop them") + " first");
             }
-            Map<TopicPartition, OffsetAndMetadata> committed =
-                    KafkaResults.await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
+            Map<TopicPartition, Progress> committed =
+                    groups.progress(Map.of(name, type)).get(name);
             if (topics == null && committed.isEmpty()) {
-                throw groupIds(admin).contains(name)
+                throw groups.list().containsKey(name)
                         ? new IOException(
                                 "group " + name + " has no committed offsets; specify the topics with --topic")
-                        : KafkaResults.notFound("group", name, groupIds(admin));
+                        : groups.notFound(name);
             }
             Collection<TopicPartition> partitions = new TreeSet<>(ORDER);
             partitions.addAll(topics == null ? committed.keySet() : partitions(admin, topics));
@@ -245,14 +237,11 @@ final class Groups implements Runnable {
             ResetTarget.check(position, offsets, Offsets.of(admin).end(partitions), Instant.now())
                     .forEach(warning -> System.err.println("warning: " + warning));
             if (!dryRun) {
-                Map<TopicPartition, OffsetAndMetadata> changed = new HashMap<>();
-                offsets.forEach((partition, offset) -> changed.put(partition, new OffsetAndMetadata(offset)));
-                KafkaResults.await(
-                        admin.alterConsumerGroupOffsets(name, changed).all());
+                groups.reset(name, type, offsets);
             }
             List<Map<String, Object>> rows = new ArrayList<>();
             for (TopicPartition partition : partitions) {
-                OffsetAndMetadata before = committed.get(partition);
+                Progress before = committed.get(partition);
                 rows.add(row(
                         "topic",
                         partition.topic(),
@@ -292,7 +281,7 @@ final class Groups implements Runnable {
                 try {
                     KafkaResults.await(admin.deleteConsumerGroups(List.of(name)).all());
                 } catch (IOException e) {
-                    throw KafkaResults.isGroupNotFound(e) ? KafkaResults.notFound("group", name, groupIds(admin)) : e;
+                    throw KafkaResults.isGroupNotFound(e) ? new GroupAdmin(admin).notFound(name) : e;
                 }
                 output.printResult("deleted " + name, row("name", name, "deleted", true));
             }
@@ -328,31 +317,5 @@ final class Groups implements Runnable {
             }
         }
         return partitions;
-    }
-
-    private static ConsumerGroupDescription describeExisting(Admin admin, String name)
-            throws IOException, InterruptedException {
-        try {
-            return KafkaResults.await(
-                            admin.describeConsumerGroups(List.of(name)).all())
-                    .get(name);
-        } catch (IOException e) {
-            throw KafkaResults.isGroupNotFound(e) ? KafkaResults.notFound("group", name, groupIds(admin)) : e;
-        }
-    }
-
-    private static int memberCount(Admin admin, String name) throws IOException, InterruptedException {
-        try {
-            return KafkaResults.await(
-                            admin.describeConsumerGroups(List.of(name)).all())
-                    .get(name)
-                    .members()
-                    .size();
-        } catch (IOException e) {
-            if (KafkaResults.isGroupNotFound(e)) {
-                return 0;
-            }
-            throw e;
-        }
     }
 }

@@ -21,6 +21,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
@@ -213,6 +214,10 @@ final class RecordReader implements AutoCloseable {
                             + " group",
                     e);
         } catch (KafkaException e) {
+            if (String.valueOf(e.getMessage()).contains(Errors.GROUP_ID_NOT_FOUND.message())) {
+                // The client has no exception for this response.
+                throw new IOException("group " + group + " is a share group; read it with --queue", e);
+            }
             throw KafkaResults.toIOException(e);
         }
     }

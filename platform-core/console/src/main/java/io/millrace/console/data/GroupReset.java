@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Resets the offsets of an empty consumer group, and deletes groups. */
+/** Resets the offsets of an empty group, and deletes groups. */
 final class GroupReset {
 
     private final KafkaClients clients;
@@ -44,9 +44,21 @@ final class GroupReset {
         }
         partitions.sort(Groups::order);
         Map<TopicPartition, Long> targets = targets(admin, partitions, request);
-        Map<TopicPartition, OffsetAndMetadata> before =
-                KafkaClients.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
-        if (!request.path("preview").asBoolean()) {
+        boolean isShareGroup = Groups.listing(admin, group)
+                .filter(listed -> listed.protocol().equals("share"))
+                .isPresent();
+        Map<TopicPartition, OffsetAndMetadata> before = new HashMap<>();
+        if (isShareGroup) {
+            Groups.shareOffsets(admin, group)
+                    .forEach((partition, offset) -> before.put(partition, new OffsetAndMetadata(offset.startOffset())));
+        } else {
+            before.putAll(
+                    KafkaClients.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
+        }
+        boolean preview = request.path("preview").asBoolean();
+        if (!preview && isShareGroup) {
+            KafkaClients.await(admin.alterShareGroupOffsets(group, targets).all());
+        } else if (!preview) {
             Map<TopicPartition, OffsetAndMetadata> offsets = targets.entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, target -> new OffsetAndMetadata(target.getValue())));
             KafkaClients.await(admin.alterConsumerGroupOffsets(group, offsets).all());

@@ -10,22 +10,26 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsResult;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Consumer groups and their lag. Other kinds of group, such as those of Connect workers, are listed with the fields
+ * Classic, consumer, share and streams groups, and their lag. Other kinds of group, such as those of Connect workers, are listed with the fields
  * that are known. An unknown value is null, never 0. Thread-safe.
  */
 final class Groups {
@@ -51,20 +55,25 @@ final class Groups {
                         .filter(group -> !group.protocol().equals("share"))
                         .map(GroupListing::groupId)
                         .toList());
-        Map<String, ConsumerGroupDescription> described = describe(
+        Map<String, GroupView> described = describe(
                 admin,
                 listed.stream()
                         .filter(Groups::isConsumerGroup)
                         .map(GroupListing::groupId)
                         .toList());
+        for (GroupListing group : listed) {
+            describeShareOrStreams(admin, group).ifPresent(view -> described.put(group.groupId(), view));
+        }
         ObjectNode response = Json.object();
         ArrayNode problems = response.putArray("problems");
         KafkaClients.await(listing.errors())
                 .forEach(error -> problems.add("A broker did not list its groups: " + error.getMessage()));
         ArrayNode groups = response.putArray("groups");
         for (GroupListing group : listed) {
-            Map<String, Long> lags = lags(committed.getOrDefault(group.groupId(), Map.of()), endOffsets);
-            ConsumerGroupDescription description = described.get(group.groupId());
+            Map<String, Long> lags = group.protocol().equals("share")
+                    ? shareLags(admin, group.groupId())
+                    : lags(committed.getOrDefault(group.groupId(), Map.of()), endOffsets);
+            GroupView description = described.get(group.groupId());
             ObjectNode json = summary(groups.addObject(), group)
                     .put(
                             "members",
@@ -83,7 +92,7 @@ final class Groups {
             if (description != null) {
                 // Include the topics that are assigned but have no committed offset yet.
                 description.members().stream()
-                        .flatMap(member -> member.assignment().topicPartitions().stream())
+                        .flatMap(member -> member.partitions().stream())
                         .map(TopicPartition::topic)
                         .filter(topic -> !lags.containsKey(topic))
                         .forEach(byTopic::putNull);
@@ -115,12 +124,11 @@ final class Groups {
     }
 
     /** Omits the groups that cannot be described. */
-    private static Map<String, ConsumerGroupDescription> describe(Admin admin, List<String> groups)
-            throws InterruptedException {
-        Map<String, ConsumerGroupDescription> described = new HashMap<>();
+    private static Map<String, GroupView> describe(Admin admin, List<String> groups) throws InterruptedException {
+        Map<String, GroupView> described = new HashMap<>();
         for (var group : admin.describeConsumerGroups(groups).describedGroups().entrySet()) {
             try {
-                described.put(group.getKey(), KafkaClients.await(group.getValue()));
+                described.put(group.getKey(), GroupView.of(KafkaClients.await(group.getValue())));
             } catch (ApiException _) {
                 // Deleted or denied since it was listed.
             } catch (RuntimeException _) {
@@ -131,6 +139,56 @@ final class Groups {
             }
         }
         return described;
+    }
+
+    /** Returns empty for a group of another type, and for one that cannot be described. */
+    private static Optional<GroupView> describeShareOrStreams(Admin admin, GroupListing group)
+            throws InterruptedException {
+        List<String> ids = List.of(group.groupId());
+        try {
+            return switch (group.type().orElse(GroupType.UNKNOWN)) {
+                case SHARE ->
+                    Optional.of(GroupView.of(
+                            KafkaClients.await(admin.describeShareGroups(ids).all())
+                                    .get(group.groupId())));
+                case STREAMS ->
+                    Optional.of(GroupView.of(
+                            KafkaClients.await(admin.describeStreamsGroups(ids).all())
+                                    .get(group.groupId())));
+                default -> Optional.empty();
+            };
+        } catch (ApiException _) {
+            // Deleted or denied since it was listed.
+            return Optional.empty();
+        }
+    }
+
+    private static Map<String, Long> shareLags(Admin admin, String group) throws InterruptedException {
+        Map<String, Long> lags = new TreeMap<>();
+        shareOffsets(admin, group)
+                .forEach((partition, offset) ->
+                        offset.lag().ifPresent(lag -> lags.merge(partition.topic(), lag, Long::sum)));
+        return lags;
+    }
+
+    /** Returns the start offsets of a share group; none if they cannot be read. */
+    static Map<TopicPartition, SharePartitionOffsetInfo> shareOffsets(Admin admin, String group)
+            throws InterruptedException {
+        try {
+            Map<TopicPartition, SharePartitionOffsetInfo> offsets = new HashMap<>(
+                    KafkaClients.await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                            .partitionsToOffsetInfo(group)));
+            offsets.values().removeIf(Objects::isNull);
+            return offsets;
+        } catch (ApiException _) {
+            return Map.of();
+        }
+    }
+
+    static Optional<GroupListing> listing(Admin admin, String id) throws InterruptedException {
+        return KafkaClients.await(admin.listGroups().valid()).stream()
+                .filter(group -> group.groupId().equals(id))
+                .findFirst();
     }
 
     /** Omits the groups whose offsets cannot be read. */
@@ -156,38 +214,46 @@ final class Groups {
     ObjectNode get(String id) throws InterruptedException {
         Admin admin = clients.admin();
         ObjectNode response = Json.object();
-        Map<TopicPartition, String> owners = new HashMap<>();
+        GroupView group;
         try {
-            ConsumerGroupDescription group = KafkaClients.await(
-                    admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
+            group = GroupView.of(KafkaClients.await(
+                    admin.describeConsumerGroups(List.of(id)).describedGroups().get(id)));
             response.put("id", id)
                     .put("type", group.type().toString())
                     .put("protocol", "consumer")
-                    .put("state", group.groupState().toString())
-                    .put("assignor", group.partitionAssignor());
-            ArrayNode members = response.putArray("members");
-            group.members().forEach(member -> {
-                members.addObject()
-                        .put("id", member.consumerId())
-                        .put("client", member.clientId())
-                        .put("host", member.host())
-                        .put("partitions", member.assignment().topicPartitions().size());
-                member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member.clientId()));
-            });
+                    .put("state", group.state().toString())
+                    .put("assignor", group.assignor());
         } catch (AuthorizationException | RetriableException e) {
             throw e;
         } catch (RuntimeException _) {
             // It is not a consumer group, or has an assignment that the client cannot parse.
-            summary(
-                            response,
-                            KafkaClients.await(admin.listGroups().valid()).stream()
-                                    .filter(group -> group.groupId().equals(id))
-                                    .findFirst()
-                                    .orElseThrow(() -> new HttpError(404, "group " + id + " does not exist")))
-                    .putNull("members");
+            GroupListing listed =
+                    listing(admin, id).orElseThrow(() -> new HttpError(404, "group " + id + " does not exist"));
+            summary(response, listed).putNull("members");
+            group = describeShareOrStreams(admin, listed).orElse(null);
         }
+        Map<TopicPartition, String> owners = new HashMap<>();
+        if (group != null) {
+            ArrayNode members = response.putArray("members");
+            group.members()
+                    .forEach(member -> members.addObject()
+                            .put("id", member.id())
+                            .put("client", member.clientId())
+                            .put("host", member.host())
+                            .put("partitions", member.partitions().size()));
+            group.owners()
+                    .forEach((partition, assigned) -> owners.put(
+                            partition,
+                            assigned.stream()
+                                    .map(GroupView.Member::clientId)
+                                    .sorted()
+                                    .collect(Collectors.joining(", "))));
+        }
+        Map<TopicPartition, SharePartitionOffsetInfo> shared =
+                group != null && group.type() == GroupType.SHARE ? shareOffsets(admin, id) : Map.of();
         Map<TopicPartition, OffsetAndMetadata> committed =
-                committed(admin, List.of(id)).getOrDefault(id, Map.of());
+                new HashMap<>(committed(admin, List.of(id)).getOrDefault(id, Map.of()));
+        shared.forEach((partition, offset) -> committed.put(partition, new OffsetAndMetadata(offset.startOffset())));
         Topics.Snapshot snapshot = topics.snapshot(
                 committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(committed);
@@ -204,6 +270,9 @@ final class Groups {
                     .put("end", snapshot.endOffsets().get(partition));
             if (entry.getValue() != null) {
                 json.put("offset", entry.getValue().offset());
+            }
+            if (shared.containsKey(partition)) {
+                shared.get(partition).lag().ifPresent(lag -> json.put("lag", lag));
             }
         });
         return response;
