@@ -57,8 +57,8 @@ final class DescribeGroups implements Handler {
             }
             described.setGroupState("Dead");
             return version < 6 ? described
-                    : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(isOfAnotherType ? "Group " + id + " is not a classic group."
-                            : "group " + id + " does not exist");
+                    : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("Group " + id
+                            + (isOfAnotherType ? " is not a classic group." : " not found."));
         }
         boolean settled = group.state() == GroupState.STABLE || group.state() == GroupState.COMPLETING;
         described.setGroupState(group.state().toString()).setProtocolType(group.generation().protocolType() == null ? "" : group.generation().protocolType())

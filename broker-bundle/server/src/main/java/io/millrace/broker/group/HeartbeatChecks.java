@@ -27,7 +27,7 @@ final class HeartbeatChecks {
 
     /** Accepts null, which means that an optional field is absent or unchanged. */
     static void requireNotBlank(String value, String field) {
-        require(value == null || !value.isBlank(), field + " must not be empty");
+        require(value == null || !value.isBlank(), field + " can't be empty.");
     }
 
     static void checkEpoch(int epoch, String instanceId, int rebalanceTimeoutMs) {
