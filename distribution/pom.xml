@@ -18,6 +18,7 @@
     <module>tests/kafka-peer</module>
     <module>tests/structure</module>
     <module>tests/streams-compat</module>
+    <module>tests/groups-compat</module>
     <module>tests/itest</module>
   </modules>
 </project>

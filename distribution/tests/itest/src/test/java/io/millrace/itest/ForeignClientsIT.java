@@ -79,6 +79,12 @@ class ForeignClientsIT {
     }
 
     @Test
+    void currentLibrdkafkaUsesTheConsumerGroupProtocol() throws Exception {
+        assumeRuns("confluent-kafka from conda-forge", "python-confluent-kafka", "--version");
+        assertSucceeds(run("python-confluent-kafka", "confluent_group_client.py"));
+    }
+
+    @Test
     void kafkaPythonProducesAndConsumes() throws Exception {
         String python = python("kafka");
         assertSucceeds(run(python, "kafka_python_client.py"));

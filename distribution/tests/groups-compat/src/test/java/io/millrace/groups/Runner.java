@@ -1,0 +1,150 @@
+package io.millrace.groups;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.opentest4j.TestAbortedException;
+
+/** Runs Kafka's tests one at a time, and appends a line for each to a file: its outcome, its name and a detail. */
+final class Runner implements TestExecutionListener {
+
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private static final String REPEATED = "repeats a test with combined or separate controllers";
+
+    /** Selects tests by {@code Class#method}. */
+    private static final Pattern ONLY = Pattern.compile(System.getProperty("upstream.only", ""));
+
+    /** The tests of single requests expect Kafka's timing; the others run sooner with Millrace's. */
+    private static final Map<String, String> KAFKA_TIMING = timing("5000", "5000", "1000", "3000");
+
+    private static final Map<String, String> MILLRACE_TIMING = timing("1000", "100", "100", "500");
+
+    private static final Map<String, Boolean> COMBINED = new HashMap<>();
+    private static volatile String current = "";
+    private static volatile String skipped;
+    private static volatile Map<String, String> defaults;
+
+    private final PrintStream results;
+    private long began;
+
+    private Runner(PrintStream results) {
+        this.results = results;
+    }
+
+    /** @param arguments the result file, then the test classes */
+    public static void main(String[] arguments) throws IOException {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        PostDiscoveryFilter selected =
+                test -> FilterResult.includedIf(!(test.getSource().orElse(null) instanceof MethodSource method)
+                        || (ONLY.matcher(name(method)).find()
+                                && !method.getMethodName().startsWith("testClassic")));
+        try (PrintStream results =
+                new PrintStream(new FileOutputStream(arguments[0], true), true, StandardCharsets.UTF_8)) {
+            for (String testClass : List.of(arguments).subList(1, arguments.length)) {
+                defaults = testClass.startsWith("kafka.server.") ? KAFKA_TIMING : MILLRACE_TIMING;
+                LauncherFactory.create()
+                        .execute(
+                                LauncherDiscoveryRequestBuilder.request()
+                                        .selectors(DiscoverySelectors.selectClass(testClass))
+                                        .filters(selected)
+                                        .configurationParameter(
+                                                "junit.jupiter.extensions.autodetection.enabled", "true")
+                                        // Kafka's limits do not allow for the start of several processes.
+                                        .configurationParameter("junit.jupiter.execution.timeout.mode", "disabled")
+                                        .build(),
+                                new Runner(results));
+            }
+        }
+        ClusterPool.close();
+        // A failed test may have left threads behind.
+        System.exit(0);
+    }
+
+    private static Map<String, String> timing(
+            String heartbeat, String minHeartbeat, String assignment, String initialDelay) {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "group.initial.rebalance.delay.ms",
+                initialDelay,
+                "group.streams.initial.rebalance.delay.ms",
+                initialDelay,
+                "offsets.topic.num.partitions",
+                "1",
+                "transaction.state.log.num.partitions",
+                "1"));
+        for (String type : List.of("consumer", "share", "streams")) {
+            settings.put("group." + type + ".heartbeat.interval.ms", heartbeat);
+            settings.put("group." + type + ".min.heartbeat.interval.ms", minHeartbeat);
+            settings.put("group." + type + ".assignment.interval.ms", assignment);
+        }
+        return settings;
+    }
+
+    /** Returns the server properties that apply unless the current test sets them. */
+    static Map<String, String> defaults() {
+        return defaults;
+    }
+
+    static RuntimeException skip(String reason) {
+        skipped = reason;
+        return new TestAbortedException(reason);
+    }
+
+    /** Many tests run with both placements of Kafka's controllers, which external nodes do not distinguish. */
+    static void skipIfRepeated(Map<String, String> properties, boolean combined) {
+        if (COMBINED.computeIfAbsent(current + properties, _ -> combined) != combined) {
+            throw skip(REPEATED);
+        }
+    }
+
+    private static String name(MethodSource method) {
+        return method.getClassName().substring(method.getClassName().lastIndexOf('.') + 1) + "#"
+                + method.getMethodName();
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        current = test.getSource().orElse(null) instanceof MethodSource method ? name(method) : test.getDisplayName();
+        skipped = null;
+        began = System.nanoTime();
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        if (skipped != null) {
+            if (!skipped.equals(REPEATED)) {
+                write("SKIPPED", skipped);
+            }
+        } else if (result.getThrowable().isPresent()) {
+            System.err.println("FAILED " + test.getUniqueId());
+            result.getThrowable().get().printStackTrace();
+            write("FAILED", result.getThrowable().get().toString());
+        } else if (test.isTest()) {
+            write("PASSED", Duration.ofNanos(System.nanoTime() - began).toMillis() + " ms");
+        }
+        skipped = null;
+    }
+
+    private void write(String outcome, String detail) {
+        results.println(outcome + "\t" + current + "\t" + detail.replaceAll("\\s+", " "));
+    }
+}
