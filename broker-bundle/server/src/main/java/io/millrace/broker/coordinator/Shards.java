@@ -11,12 +11,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +36,9 @@ public final class Shards<M extends StateMachine> {
     /** The active segment is never compacted, and each start replays it. A job that commits ten times a second fills 100 MB in hours. */
     private static final Map<String, String> CONFIG = Map.of("cleanup.policy", "compact", "segment.bytes", "16777216", "max.message.bytes", "33554432");
 
+    private static final long RETRY_BACKOFF_MS = 200;
+
+    private final CountDownLatch closed = new CountDownLatch(1);
     private final String topic;
     private final Clockwork clockwork;
     private final BooleanSupplier mayLead;
@@ -55,7 +62,7 @@ public final class Shards<M extends StateMachine> {
         Shards<M> shards = new Shards<>(topic, clockwork, logs::mayLead);
         Thread.ofVirtual().name("load " + topic).start(() -> {
             try {
-                int count = logs.ensureInternal(topic, partitions, CONFIG);
+                int count = shards.ensureTopic(logs, partitions);
                 logs.tell(shards.new Leaderships(led -> {
                     Shard<M> shard = new Shard<>(led, empty, clock, clockwork);
                     replayed.accept(shard);
@@ -69,6 +76,25 @@ public final class Shards<M extends StateMachine> {
             }
         });
         return shards;
+    }
+
+    /** A node may be without a controller or a lease for a while, and would otherwise have no coordinator until it restarts. */
+    private int ensureTopic(Partitions logs, int count) throws InterruptedException {
+        for (boolean first = true; ; first = false) {
+            try {
+                return logs.ensureInternal(topic, count, CONFIG);
+            } catch (KafkaStorageException failed) {
+                // Retriable for clients, but requests must not wait for a disk to be repaired.
+                throw failed;
+            } catch (RetriableException failed) {
+                if (first) {
+                    LOG.warn("cannot create {} yet, will retry: {}", topic, failed.getMessage());
+                }
+                if (closed.await(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
+                    throw failed;
+                }
+            }
+        }
     }
 
     private static CoordinatorNotAvailableException notLoaded(Object what, Throwable failed) {
@@ -199,6 +225,7 @@ public final class Shards<M extends StateMachine> {
     }
 
     public void close() {
+        closed.countDown();
         // Whatever is still being loaded ends before the logs under it are closed.
         try {
             all().forEach(Shard::close);

@@ -8,7 +8,9 @@ import io.millrace.broker.log.LogStoreConfig;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.metadata.LedPartition;
+import io.millrace.broker.metadata.Partitions;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,9 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +80,20 @@ class ShardsTest {
         });
         CompletableFuture<List<Shard<Words>>> all = CompletableFuture.supplyAsync(shards::all);
         assertThatThrownBy(() -> all.get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(CoordinatorNotAvailableException.class);
+    }
+
+    @Test
+    void theTopicIsCreatedOnceThereIsAController() {
+        Partitions local = new LocalLeaderPartitions(open(), false);
+        AtomicBoolean refused = new AtomicBoolean();
+        Partitions late = (Partitions) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Partitions.class}, (_, method, arguments) -> {
+            if (method.getName().equals("ensureInternal") && !refused.getAndSet(true)) {
+                throw new NotControllerException("there is no controller yet");
+            }
+            return method.invoke(local, arguments);
+        });
+
+        assertThat(Shards.load(TOPIC, PARTITIONS, late, Clock.systemUTC(), clockwork, Words::new).all()).hasSize(PARTITIONS);
     }
 
     @Test
