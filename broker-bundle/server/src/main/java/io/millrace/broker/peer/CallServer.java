@@ -60,7 +60,7 @@ public final class CallServer {
                 throw new PeerRejectedException(UNKNOWN_CALL);
             }
             bytes = service.onRequest(from, call, request);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             LOG.debug("{} request from node {} failed: {}", call, from.node(), e.toString());
             kind = REJECTION;
             bytes = String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8);

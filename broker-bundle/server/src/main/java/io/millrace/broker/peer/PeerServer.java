@@ -157,7 +157,7 @@ public final class PeerServer implements AutoCloseable {
             LOG.debug("{}: {}", Thread.currentThread().getName(), e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error(
                     "{}: unexpected error on the peer connection",
                     Thread.currentThread().getName(),
