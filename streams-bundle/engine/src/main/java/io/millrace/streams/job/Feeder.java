@@ -5,6 +5,7 @@ import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;
 import io.millrace.api.log.OffsetOutOfRangeException;
 import io.millrace.streams.flow.Chunk;
+import io.millrace.streams.flow.CommittedRecords;
 import io.millrace.streams.flow.InputPartition;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,8 +1,9 @@
 package io.millrace.streams.job;
 
-import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogReader.Isolation;
+import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;
+import io.millrace.streams.flow.CommittedRecords;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.log.LogSlice;
+import io.millrace.streams.flow.CommittedRecords;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.millrace.streams.job;
+package io.millrace.streams.flow;
 
 import io.millrace.api.log.LogSlice;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.utils.CloseableIterator;
  * The records of a slice, without control records and those of aborted transactions, as a consumer with {@code read_committed} sees them
  * (KIP-98). Batches are decompressed one at a time, when they are reached. Their checksums were verified by the broker when it took them.
  */
-final class CommittedRecords implements Iterator<Record> {
+public final class CommittedRecords implements Iterator<Record> {
 
     private final Iterator<MutableRecordBatch> batches;
     private final PriorityQueue<LogSlice.AbortedTransaction> aborted =
@@ -28,7 +28,7 @@ final class CommittedRecords implements Iterator<Record> {
     private final Set<Long> aborting = new HashSet<>();
     private CloseableIterator<Record> records;
 
-    CommittedRecords(LogSlice slice) {
+    public CommittedRecords(LogSlice slice) {
         this(slice, MemoryRecords.readableRecords(slice.batches()));
     }
 
@@ -41,7 +41,7 @@ final class CommittedRecords implements Iterator<Record> {
      * With the times that the records were sent with, also if the topic was one of {@code LogAppendTime}: the broker then notes its own time for the
      * batch, and leaves theirs in it.
      */
-    static CommittedRecords asSent(LogSlice slice) {
+    public static CommittedRecords asSent(LogSlice slice) {
         MemoryRecords records = MemoryRecords.readableRecords(slice.batches());
         boolean stamped = false;
         for (MutableRecordBatch batch : records.batches()) {
