@@ -9,12 +9,13 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * The topics that hold connector state require the same cluster permission as the REST routes to that state. Otherwise
  * a user who may read all topics would see every connector's password, and a user who may write to all topics could
- * create connectors.
+ * create connectors. The SQL catalog names connectors and topics to delete, so it is protected in the same way.
  */
 final class PlatformTopicPermissions {
 
     private static final Map<String, AclOperation> REQUIRED_TO_READ = Map.of(
             "connect-configs", AclOperation.DESCRIBE_CONFIGS,
+            "_sql_catalog", AclOperation.DESCRIBE_CONFIGS,
             "connect-offsets", AclOperation.DESCRIBE,
             "connect-status", AclOperation.DESCRIBE);
     /** A topic that cannot be read is not listed either, or a subscription to a pattern would fail on it. */
