@@ -11,5 +11,6 @@
     <module>kafka-streams</module>
     <module>sql-grammar</module>
     <module>sql-core</module>
+    <module>sql</module>
   </modules>
 </project>

@@ -24,6 +24,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-connect</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-streams</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-hosted</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-jdbc</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-cdc</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-order-stats</artifactId></dependency>
@@ -300,6 +301,17 @@
               <outputDirectory>${folder}/system/55-schemas</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-schemas</artifactId><version>${project.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>system-57-sql</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${folder}/system/57-sql</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-sql</artifactId><version>${project.version}</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

@@ -1,0 +1,404 @@
+package io.millrace.sql.backend;
+
+import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.catalog.Command;
+import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.catalog.Result;
+import io.millrace.sql.catalog.TableDefinition;
+import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.dataflow.DataflowPlanner;
+import io.millrace.sql.format.ColumnInference;
+import io.millrace.sql.format.RecordField;
+import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.job.ViewJob;
+import io.millrace.sql.metastore.Catalog;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.metastore.CatalogTopic;
+import io.millrace.sql.plan.Plan;
+import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.platform.Topics;
+import io.millrace.sql.postgres.Database;
+import io.millrace.sql.postgres.SinkDatabase;
+import io.millrace.sql.postgres.SourceDatabase;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Turns CREATE statements into objects, and checks that the caller may have them. */
+record Creation(Resources resources, Permissions permissions, Relations relations, Execution execution) {
+
+    private static final String[] JOB_OPTIONS = {
+        "partitions", "commit_interval_ms", "idle_timeout_ms", "retention_ms", "wait"
+    };
+    private static final int MAX_PARTITIONS = 256;
+    private static final long COMMIT_MILLIS = 50;
+    private static final long IDLE_TIMEOUT_MILLIS = 10_000;
+    private static final Map<String, String> MARKERS =
+            Map.of("cleanup.policy", "delete", "retention.ms", "3600000", "segment.ms", "3600000");
+
+    private static String newId() {
+        return UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    /** Returns false if the statement has nothing to do. */
+    private boolean isNeeded(RelationName name, boolean ifNotExists) {
+        permissions.require(Permissions.Action.CREATE, Topics.checked(Topics.of(name)));
+        if (name.schema().startsWith("pg_")
+                || name.schema().equals("information_schema")
+                || Topics.of(name).equals(CatalogTopic.NAME)) {
+            throw SqlState.RESERVED_NAME.error("the name \"" + name + "\" is reserved");
+        }
+        if (ifNotExists
+                && resources
+                        .catalog
+                        .read()
+                        .owner(name)
+                        .filter(entry -> entry.status() == CatalogEntry.Status.READY)
+                        .isPresent()) {
+            execution.notice("relation \"" + name + "\" already exists, skipping");
+            return false;
+        }
+        return true;
+    }
+
+    private Lifecycle.Parts parts() {
+        return new Lifecycle.Parts(resources.catalog.read());
+    }
+
+    private void create(
+            Lifecycle.Parts parts,
+            String id,
+            RelationName name,
+            ObjectKind kind,
+            String text,
+            List<CatalogEntry.Member> members,
+            List<RelationName> dependencies) {
+        Map<String, String> topics = new TreeMap<>();
+        parts.topics.forEach(topic -> topics.put(Topics.checked(topic.name()), ""));
+        new Lifecycle(resources)
+                .create(
+                        new CatalogEntry(
+                                id,
+                                name,
+                                kind,
+                                CatalogEntry.Status.CREATING,
+                                text,
+                                members,
+                                dependencies,
+                                topics,
+                                parts.job == null ? null : parts.job.dataflow(),
+                                parts.connector != null),
+                        parts);
+    }
+
+    Result source(Command.CreateSource create) {
+        if (isNeeded(create.name(), create.ifNotExists())) {
+            Lifecycle.Parts parts = parts();
+            List<CatalogEntry.Member> members =
+                    create.url() != null ? databaseSource(create, parts) : List.of(topicSource(create));
+            create(parts, newId(), create.name(), ObjectKind.SOURCE, create.text(), members, List.of());
+        }
+        return Result.done("CREATE SOURCE");
+    }
+
+    private List<CatalogEntry.Member> databaseSource(Command.CreateSource create, Lifecycle.Parts parts) {
+        permissions.requireConnectors();
+        Options options = Options.of(create.options(), "tables");
+        if (!create.definition().columns().isEmpty()
+                || create.definition().watermark() != null
+                || !create.name().equals(RelationName.of(create.name().name()))) {
+            throw SqlState.INVALID_OBJECT_DEFINITION.error(
+                    "a source from a database takes neither a schema nor columns; its name is the schema of its"
+                            + " tables");
+        }
+        String prefix = Topics.of(create.name());
+        List<SourceDatabase.Table> tables =
+                new SourceDatabase(Database.parse(create.url())).tables(options.list("tables"), execution::notice);
+        List<CatalogEntry.Member> members = new ArrayList<>();
+        for (SourceDatabase.Table table : tables) {
+            String topic = prefix + "." + Topics.escape(table.schema()) + "." + Topics.escape(table.name());
+            permissions.require(Permissions.Action.CREATE, topic);
+            permissions.require(Permissions.Action.WRITE, topic);
+            // One partition orders a TRUNCATE with the rows. Compaction would remove the large values that updates
+            // omit.
+            parts.topics.add(new Lifecycle.Topic(topic, 1, Topics.RETAINED));
+            TopicFormat format =
+                    new TopicFormat(topic, TopicFormat.Envelope.DEBEZIUM, table.key(), false, table.encodings(), null);
+            RelationName name =
+                    new RelationName(create.name().name(), new RelationName(table.schema(), table.name()).toString());
+            members.add(new CatalogEntry.Member(
+                    new Relation(
+                            name,
+                            Relation.Kind.SOURCE,
+                            Relations.withRecordFields(table.columns()),
+                            format.keyNames(),
+                            null),
+                    format));
+        }
+        parts.topics.add(new Lifecycle.Topic(SourceDatabase.markerTopic(prefix), 1, MARKERS));
+        parts.connector = SourceDatabase.connectorConfig(create.url(), prefix, tables);
+        return members;
+    }
+
+    private CatalogEntry.Member topicSource(Command.CreateSource create) {
+        Options options = Options.of(create.options(), "envelope");
+        permissions.require(Permissions.Action.READ, create.topic());
+        if (!create.topic().equals(create.name().toString())
+                && resources.topics.exists(create.name().toString())) {
+            throw SqlState.DUPLICATE_TABLE.error("topic \"" + create.name() + "\" already exists");
+        }
+        ColumnInference sample = relations.sample(create.topic());
+        TopicFormat detected = sample.format(create.topic());
+        TableDefinition definition = create.definition();
+        List<Column> columns = definition.columns().isEmpty() ? sample.columns() : definition.columns();
+        for (Column column : definition.columns()) {
+            if (column.defaultValue() != null || RecordField.named(column.name()) != null) {
+                throw SqlState.INVALID_TABLE_DEFINITION.error("column \"" + column.name()
+                        + "\" of a source can have neither a default nor the name of a hidden column");
+            }
+        }
+        List<String> keyNames = definition.primaryKey().isEmpty() ? detected.keyNames() : definition.primaryKey();
+        TopicFormat.Envelope envelope = options.has("envelope")
+                ? TopicFormat.Envelope.valueOf(
+                        options.choice("envelope", "none", "upsert", "debezium").toUpperCase(Locale.ROOT))
+                : detected.isAppendOnly() && !keyNames.isEmpty() ? TopicFormat.Envelope.UPSERT : detected.envelope();
+        List<Column> key = envelope == TopicFormat.Envelope.NONE ? List.of() : columnsNamed(columns, keyNames);
+        if (envelope == TopicFormat.Envelope.NONE
+                ? !definition.primaryKey().isEmpty()
+                : key.isEmpty() || key.size() < keyNames.size()) {
+            throw SqlState.INVALID_TABLE_DEFINITION.error(
+                    "a source needs a PRIMARY KEY with the envelope upsert or debezium, and cannot have one with none");
+        }
+        TopicFormat format = new TopicFormat(
+                create.topic(),
+                envelope,
+                key,
+                false,
+                detected.encodings(),
+                watermark(definition, envelope == TopicFormat.Envelope.NONE));
+        return new CatalogEntry.Member(
+                new Relation(
+                        create.name(),
+                        Relation.Kind.SOURCE,
+                        Relations.withRecordFields(columns),
+                        format.keyNames(),
+                        null),
+                format);
+    }
+
+    private static List<Column> columnsNamed(List<Column> columns, List<String> names) {
+        return names.stream()
+                .flatMap(name -> columns.stream().filter(column -> column.name().equals(name)))
+                .toList();
+    }
+
+    private static TableDefinition.Watermark watermark(TableDefinition definition, boolean appendOnly) {
+        if (definition.watermark() != null && !appendOnly) {
+            throw SqlState.INVALID_TABLE_DEFINITION.error(
+                    "a WATERMARK needs rows that never change: an APPEND ONLY table, or a source without a key");
+        }
+        return definition.watermark();
+    }
+
+    Result table(Command.CreateTable create) {
+        if (isNeeded(create.name(), create.ifNotExists())) {
+            TableDefinition definition = create.definition();
+            String topic = Topics.of(create.name());
+            TopicFormat format = TopicFormat.own(
+                    topic,
+                    create.appendOnly(),
+                    columnsNamed(definition.columns(), definition.primaryKey()),
+                    watermark(definition, create.appendOnly()));
+            Lifecycle.Parts parts = parts();
+            parts.topics.add(new Lifecycle.Topic(
+                    topic,
+                    1,
+                    Options.of(create.options(), "retention_ms")
+                            .topicConfig(!create.appendOnly() || !format.key().isEmpty())));
+            Relation relation = new Relation(
+                    create.name(), Relation.Kind.TABLE, definition.columns(), definition.primaryKey(), null);
+            create(
+                    parts,
+                    newId(),
+                    create.name(),
+                    ObjectKind.TABLE,
+                    create.text(),
+                    List.of(new CatalogEntry.Member(relation, format)),
+                    List.of());
+        }
+        return Result.done("CREATE TABLE");
+    }
+
+    Result view(Command.CreateView create) {
+        isNeeded(create.name(), false);
+        if (resources.topics.exists(create.name().toString())) {
+            throw SqlState.DUPLICATE_TABLE.error("relation \"" + create.name() + "\" already exists");
+        }
+        Relation relation =
+                new Relation(create.name(), Relation.Kind.VIEW, create.columns(), List.of(), create.query());
+        CatalogEntry entry = new CatalogEntry(
+                newId(),
+                create.name(),
+                ObjectKind.VIEW,
+                CatalogEntry.Status.READY,
+                create.text(),
+                List.of(new CatalogEntry.Member(relation, null)),
+                create.dependencies(),
+                Map.of(),
+                null,
+                false);
+        Catalog bound = resources.catalog.read();
+        resources.catalog.update(catalog -> {
+            Optional<CatalogEntry> old = catalog.owner(create.name()).filter(_ -> create.orReplace());
+            if (old.isPresent()) {
+                permissions.require(Permissions.Action.DELETE, Topics.of(create.name()));
+                catalog.checkReplacement(old.get(), entry, bound);
+            } else {
+                catalog.checkNew(entry, bound);
+            }
+            return List.of(CatalogTopic.Change.put(entry));
+        });
+        return Result.done("CREATE VIEW");
+    }
+
+    Dataflow dataflow(Command.CreateMaterializedView create) {
+        int partitions = (int) Options.of(create.options(), JOB_OPTIONS).number("partitions", 0, 1, MAX_PARTITIONS);
+        return DataflowPlanner.plan(
+                create.plan(),
+                this::input,
+                new DataflowPlanner.Target(Topics.of(create.name()), create.columns(), false, partitions),
+                create.emitOnWindowClose());
+    }
+
+    private DataflowPlanner.Input input(RelationName name) {
+        CatalogEntry.Member member = relations.readable(name);
+        return new DataflowPlanner.Input(
+                member.format(),
+                member.relation().columns(),
+                resources.topics.partitions(member.format().topic()));
+    }
+
+    private ViewJob job(RelationName name, String id, Dataflow dataflow, Options options) {
+        return new ViewJob(
+                CatalogEntry.workerName(name, id),
+                dataflow,
+                permissions.identity(),
+                options.number("commit_interval_ms", COMMIT_MILLIS, 1, 60_000),
+                options.number("idle_timeout_ms", IDLE_TIMEOUT_MILLIS, 100, Long.MAX_VALUE));
+    }
+
+    Result materializedView(Command.CreateMaterializedView create) {
+        if (isNeeded(create.name(), create.ifNotExists())) {
+            Options options = Options.of(create.options(), JOB_OPTIONS);
+            boolean waits = options.isOnByDefault("wait");
+            Lifecycle.Parts parts = parts();
+            Dataflow dataflow = dataflow(create);
+            RowFormat output = dataflow.output();
+            permissions.require(Permissions.Action.WRITE, output.topic());
+            String id = newId();
+            parts.topics.add(
+                    new Lifecycle.Topic(output.topic(), dataflow.partitions(), options.topicConfig(output.isKeyed())));
+            parts.job = job(create.name(), id, dataflow, options);
+            TopicFormat format = TopicFormat.own(output.topic(), output.appendOnly(), output.keyColumns(), null);
+            Relation relation = new Relation(
+                    create.name(),
+                    Relation.Kind.MATERIALIZED_VIEW,
+                    output.columns(),
+                    format.keyNames(),
+                    create.query());
+            create(
+                    parts,
+                    id,
+                    create.name(),
+                    ObjectKind.MATERIALIZED_VIEW,
+                    create.text(),
+                    List.of(new CatalogEntry.Member(relation, format)),
+                    create.dependencies());
+            if (waits) {
+                new Flush(resources, execution).created(create.name());
+            }
+        }
+        return Result.done("CREATE MATERIALIZED VIEW");
+    }
+
+    Result sink(Command.CreateSink create) {
+        if (isNeeded(create.name(), create.ifNotExists())) {
+            Options options = Options.of(create.options(), "commit_interval_ms");
+            Lifecycle.Parts parts = parts();
+            String id = newId();
+            Dataflow dataflow = create.url() != null
+                    ? databaseSink(create, CatalogEntry.workerName(create.name(), id) + "-output", parts)
+                    : topicSink(create, parts);
+            parts.job = job(create.name(), id, dataflow, options);
+            create(
+                    parts,
+                    id,
+                    create.name(),
+                    ObjectKind.SINK,
+                    create.text(),
+                    List.of(),
+                    List.of(create.from().name()));
+        }
+        return Result.done("CREATE SINK");
+    }
+
+    private Dataflow copy(Relation from, String topic, boolean database, int partitions) {
+        List<Column> columns = from.visibleColumns();
+        return DataflowPlanner.plan(
+                new Plan.Scan(from.name(), columns),
+                this::input,
+                new DataflowPlanner.Target(topic, columns, database, partitions),
+                false);
+    }
+
+    private Dataflow databaseSink(Command.CreateSink create, String topic, Lifecycle.Parts parts) {
+        permissions.requireConnectors();
+        SinkDatabase target = SinkDatabase.of(
+                Database.parse(create.url()),
+                create.table() != null ? create.table() : create.from().name().name());
+        Dataflow planned = copy(create.from(), topic, true, 1);
+        RowFormat format = target.fit(planned.output(), execution::notice);
+        parts.topics.add(new Lifecycle.Topic(topic, 1, format.isKeyed() ? Topics.COMPACTED : Topics.RETAINED));
+        parts.preparation = () -> target.createTable(format);
+        parts.connector = target.connectorConfig(format);
+        return planned.withOutput(format);
+    }
+
+    /** The topic is not the sink's own, so it stays when the sink is dropped, as a table does. */
+    private Dataflow topicSink(Command.CreateSink create, Lifecycle.Parts parts) {
+        String topic = Topics.checked(create.topic());
+        permissions.require(Permissions.Action.WRITE, topic);
+        boolean exists = resources.topics.exists(topic);
+        Dataflow dataflow = copy(create.from(), topic, false, exists ? resources.topics.partitions(topic) : 0);
+        Stream<CatalogEntry> upstream =
+                parts
+                        .bound
+                        .withInputs(
+                                parts.bound.owner(create.from().name()).stream().toList())
+                        .stream();
+        if (dataflow.topics().contains(topic)
+                || topic.equals(CatalogTopic.NAME)
+                || parts.bound.all().stream().anyMatch(entry -> entry.topics().containsKey(topic))
+                || upstream.anyMatch(entry ->
+                        entry.dataflow() != null && entry.dataflow().topics().contains(topic))) {
+            throw SqlState.INVALID_OBJECT_DEFINITION.error("a sink cannot write to topic " + topic
+                    + ", which is one of its inputs or belongs to another object");
+        }
+        if (!exists) {
+            permissions.require(Permissions.Action.CREATE, topic);
+            parts.preparation = () -> resources.topics.create(
+                    topic, dataflow.partitions(), dataflow.output().isKeyed() ? Topics.COMPACTED : Map.of());
+        }
+        return dataflow;
+    }
+}

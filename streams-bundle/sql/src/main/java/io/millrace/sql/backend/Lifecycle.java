@@ -1,0 +1,217 @@
+package io.millrace.sql.backend;
+
+import io.millrace.sql.catalog.Command;
+import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Result;
+import io.millrace.sql.job.ViewJob;
+import io.millrace.sql.metastore.Catalog;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.metastore.CatalogTopic;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.platform.Node;
+import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.platform.Topics;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.Secrets;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import io.millrace.streams.flow.BuiltInJobs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates and deletes the topics, job and connector of an object, in step with its catalog entry. */
+record Lifecycle(Resources resources) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+
+    record Topic(String name, int partitions, Map<String, String> config) {}
+
+    /** What to create, in this order. */
+    static final class Parts {
+        /** The catalog that the object was planned with. */
+        final Catalog bound;
+
+        final List<Topic> topics = new ArrayList<>();
+        Runnable preparation = () -> {};
+        ViewJob job;
+        Map<String, String> connector;
+
+        Parts(Catalog bound) {
+            this.bound = bound;
+        }
+    }
+
+    void create(CatalogEntry entry, Parts parts) {
+        resources.catalog.update(catalog -> {
+            catalog.checkNew(entry, parts.bound);
+            entry.topics().keySet().stream()
+                    .filter(resources.topics::exists)
+                    .findFirst()
+                    .ifPresent(topic -> {
+                        throw taken(topic);
+                    });
+            return List.of(CatalogTopic.Change.put(entry));
+        });
+        Map<String, String> created = new TreeMap<>();
+        try {
+            for (Topic topic : parts.topics) {
+                created.put(
+                        topic.name,
+                        resources
+                                .topics
+                                .create(topic.name, topic.partitions, topic.config)
+                                .orElseThrow(() -> taken(topic.name)));
+            }
+            parts.preparation.run();
+            if (parts.job != null) {
+                createJob(parts.job);
+            }
+            if (parts.connector != null) {
+                resources.rest.createConnector(entry.workerName(), parts.connector);
+            }
+            resources.catalog.update(catalog -> {
+                if (current(catalog, entry)
+                        .filter(stored -> stored.status() == CatalogEntry.Status.CREATING)
+                        .isEmpty()) {
+                    throw SqlState.SERIALIZATION_FAILURE.error(
+                            entry.describe() + " was dropped while it was being created");
+                }
+                return List.of(CatalogTopic.Change.put(entry.with(CatalogEntry.Status.READY, created)));
+            });
+            LOG.info("created {}", entry.describe());
+        } catch (RuntimeException e) {
+            try {
+                remove(entry.with(CatalogEntry.Status.DROPPING, created));
+            } catch (RuntimeException second) {
+                LOG.warn(
+                        "cannot undo the creation of {}, so it must be dropped: {}",
+                        entry.describe(),
+                        Secrets.mask(second.toString()));
+            }
+            throw e;
+        }
+    }
+
+    private static SqlException taken(String topic) {
+        return SqlState.DUPLICATE_TABLE.error("topic \"" + topic + "\" already exists");
+    }
+
+    private static Optional<CatalogEntry> current(Catalog catalog, CatalogEntry entry) {
+        return Optional.ofNullable(catalog.entries().get(entry.name()))
+                .filter(stored -> stored.id().equals(entry.id()));
+    }
+
+    private void createJob(ViewJob job) {
+        try {
+            if (!resources.node.require(BuiltInJobs.class).create(job.name(), ViewJob.KIND, job.config())) {
+                throw SqlState.DUPLICATE_OBJECT.error("job " + job.name() + " already exists");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    Result drop(Command.Drop drop, Permissions permissions, Execution execution) {
+        List<CatalogEntry> doomed = new ArrayList<>();
+        // The check comes first, so that a statement with nothing to drop does not create the catalog's topic.
+        if (!select(resources.catalog.read(), drop, permissions, execution::notice)
+                .isEmpty()) {
+            resources.catalog.update(catalog -> {
+                doomed.clear();
+                doomed.addAll(select(catalog, drop, permissions, _ -> {}));
+                return Exprs.map(
+                        doomed,
+                        entry -> CatalogTopic.Change.put(entry.with(CatalogEntry.Status.DROPPING, entry.topics())));
+            });
+        }
+        for (CatalogEntry entry : doomed) {
+            if (!drop.names().contains(entry.name())) {
+                execution.notice("drop cascades to " + entry.describe());
+            }
+            remove(entry);
+            LOG.info("dropped {}", entry.describe());
+        }
+        return Result.done("DROP " + drop.kind().keywords());
+    }
+
+    private static List<CatalogEntry> select(
+            Catalog catalog, Command.Drop drop, Permissions permissions, Consumer<String> notices) {
+        List<CatalogEntry> named = new ArrayList<>();
+        for (RelationName name : drop.names()) {
+            permissions.require(Permissions.Action.DELETE, Topics.of(name));
+            if (drop.ifExists() && catalog.owner(name).isEmpty()) {
+                notices.accept(
+                        drop.kind().keywords().toLowerCase(Locale.ROOT) + " \"" + name + "\" does not exist, skipping");
+            } else {
+                named.add(Listings.entry(catalog, drop.kind(), name));
+            }
+        }
+        List<CatalogEntry> all = catalog.withDependents(named, drop.cascade());
+        for (CatalogEntry entry : all) {
+            permissions.require(Permissions.Action.DELETE, Topics.of(entry.name()));
+            entry.members().stream()
+                    .map(Relations::resource)
+                    .filter(entry.topics()::containsKey)
+                    .forEach(topic -> permissions.require(Permissions.Action.DELETE, topic));
+            if (entry.hasConnector()) {
+                permissions.requireConnectors();
+            }
+        }
+        return all;
+    }
+
+    /** Can be repeated after any step. */
+    private void remove(CatalogEntry entry) {
+        String worker = entry.workerName();
+        if (entry.hasConnector()) {
+            resources.rest.deleteConnector(worker);
+            resources.topics.deleteGroup("connect-" + worker);
+        }
+        Set<String> topics = new TreeSet<>();
+        if (entry.dataflow() != null) {
+            deleteJob(worker);
+            resources.node.logs().topics().stream()
+                    .filter(topic ->
+                            topic.matches(Pattern.quote(worker) + "-(\\d+|job\\.checkpoint)-(changelog|repartition)"))
+                    .forEach(topics::add);
+            resources.topics.deleteGroup(worker);
+        }
+        entry.topics()
+                .forEach((topic, id) -> resources
+                        .topics
+                        .id(topic)
+                        .filter(found -> id.isEmpty() || id.equals(found))
+                        .ifPresent(_ -> topics.add(topic)));
+        if (!topics.isEmpty()) {
+            resources.topics.delete(topics);
+        }
+        resources.catalog.update(catalog ->
+                current(catalog, entry).isPresent() ? List.of(new CatalogTopic.Change(entry.name(), null)) : List.of());
+        resources.closeWritersExcept(resources.catalog.read());
+    }
+
+    /** A node that still ran the job would create its topics again. */
+    private void deleteJob(String job) {
+        try {
+            resources.node.require(BuiltInJobs.class).delete(job);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!Node.eventually(() -> resources.rest.get("jobs", job).isEmpty())) {
+            throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+                    "job " + job + " still runs on another node; repeat the statement");
+        }
+    }
+}

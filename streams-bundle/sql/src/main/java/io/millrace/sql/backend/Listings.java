@@ -1,0 +1,191 @@
+package io.millrace.sql.backend;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Result;
+import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.dataflow.DataflowText;
+import io.millrace.sql.dataflow.StoredJson;
+import io.millrace.sql.metastore.Catalog;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.operator.Problems;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.platform.LocalRest;
+import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.platform.Topics;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.Secrets;
+import io.millrace.sql.type.SqlState;
+import io.millrace.sql.type.SqlType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** SHOW and EXPLAIN. */
+record Listings(Resources resources, Permissions permissions) {
+
+    static final List<Column> STATEMENT = texts("statement");
+    static final List<Column> PLAN = texts("QUERY PLAN");
+
+    private static List<Column> texts(String... names) {
+        return Stream.of(names).map(name -> new Column(name, SqlType.TEXT)).toList();
+    }
+
+    static List<Column> columns(ObjectKind kind) {
+        return switch (kind) {
+            case TOPIC -> List.of(new Column("name", SqlType.TEXT), new Column("partitions", SqlType.INT4));
+            case VIEW -> texts("name");
+            case TABLE -> texts("name", "topic");
+            case SOURCE -> texts("name", "state", "relations", "connector", "error");
+            case MATERIALIZED_VIEW, SINK ->
+                Stream.of(
+                                texts("name", "state", "job"),
+                                Stream.of("lag", "late_rows", "bad_rows")
+                                        .map(name -> new Column(name, SqlType.INT8))
+                                        .toList(),
+                                texts("error"))
+                        .flatMap(List::stream)
+                        .toList();
+        };
+    }
+
+    static CatalogEntry entry(Catalog catalog, ObjectKind kind, RelationName name) {
+        String noun = kind.keywords().toLowerCase(Locale.ROOT);
+        CatalogEntry entry = catalog.owner(name)
+                .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(noun + " \"" + name + "\" does not exist"));
+        if (entry.kind() != kind || !entry.name().equals(name)) {
+            throw SqlState.WRONG_OBJECT_TYPE.error("\"" + name + "\" is not a " + noun + "; it "
+                    + (entry.name().equals(name) ? "is " : "belongs to ") + entry.describe());
+        }
+        return entry;
+    }
+
+    /** Whether the caller may read any of the object's rows. */
+    static boolean mayRead(Permissions permissions, CatalogEntry entry) {
+        Stream<String> topics = entry.kind() == ObjectKind.SINK
+                ? entry.dataflow().topics().stream()
+                : entry.members().stream().map(Relations::resource);
+        return topics.anyMatch(topic -> permissions.allows(Permissions.Action.READ, topic));
+    }
+
+    static Problems problems(Map<TopicPartition, OffsetAndMetadata> committed) {
+        return committed.values().stream()
+                .filter(Objects::nonNull)
+                .map(offset -> Problems.decode(offset.metadata()))
+                .reduce(Problems.NONE, Problems::plus);
+    }
+
+    Result objects(ObjectKind kind) {
+        Stream<Object[]> rows = kind == ObjectKind.TOPIC
+                ? resources.node.logs().topics().stream()
+                        .sorted()
+                        .filter(this::describes)
+                        .map(topic -> new Object[] {
+                            topic,
+                            (long) resources.node.logs().partitions(topic).orElse(0)
+                        })
+                : resources.catalog.read().all().stream()
+                        .filter(entry -> entry.kind() == kind && describes(Topics.of(entry.name())))
+                        .map(this::row);
+        return Result.rows(columns(kind), Cursor.of(rows.toList()));
+    }
+
+    private boolean describes(String topic) {
+        return permissions.allows(Permissions.Action.DESCRIBE, topic);
+    }
+
+    private Object[] row(CatalogEntry entry) {
+        String name = entry.name().toString();
+        return switch (entry.kind()) {
+            case VIEW, TOPIC -> new Object[] {name};
+            case TABLE -> new Object[] {name, Topics.of(entry.name())};
+            case SOURCE -> {
+                LocalRest.Status status = connectorStatus(entry);
+                String relations = entry.members().stream()
+                        .filter(member -> describes(Relations.resource(member)))
+                        .map(member -> member.relation().name().toString())
+                        .collect(Collectors.joining(", "));
+                yield new Object[] {
+                    name,
+                    state(entry, status.state()),
+                    relations,
+                    entry.hasConnector() ? entry.workerName() : null,
+                    status.detail().isEmpty() ? null : status.detail()
+                };
+            }
+            case MATERIALIZED_VIEW, SINK -> jobRow(entry);
+        };
+    }
+
+    private LocalRest.Status connectorStatus(CatalogEntry entry) {
+        LocalRest.Status status = entry.hasConnector()
+                ? resources.rest.connectorStatus(entry.workerName())
+                : new LocalRest.Status("RUNNING", "");
+        return new LocalRest.Status(
+                status.state(),
+                !status.detail().isEmpty() && permissions.seesConnectors() ? Secrets.mask(status.detail()) : "");
+    }
+
+    private static String state(CatalogEntry entry, String running) {
+        return entry.status() == CatalogEntry.Status.READY
+                ? running
+                : entry.status().name();
+    }
+
+    private Object[] jobRow(CatalogEntry entry) {
+        JsonNode job = resources.rest.get("jobs", entry.workerName()).orElseGet(() -> StoredJson.tree("{}"));
+        Problems problems = problems(resources.topics.committed(entry.workerName()));
+        LocalRest.Status connector = connectorStatus(entry);
+        String state = job.path("state").asText("MISSING");
+        // An error may quote a row of the input.
+        boolean seesInput = entry.dataflow().topics().stream()
+                .allMatch(topic -> permissions.allows(Permissions.Action.READ, topic));
+        String error = Stream.of(job.path("detail").asText(), connector.detail(), seesInput ? problems.lastError() : "")
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse(null);
+        return new Object[] {
+            entry.name().toString(),
+            state(entry, state.equals("RUNNING") ? connector.state() : state),
+            entry.workerName(),
+            job.path("lag").asLong(),
+            problems.lateRows(),
+            problems.badRows(),
+            error
+        };
+    }
+
+    private CatalogEntry described(ObjectKind kind, RelationName name) {
+        permissions.require(Permissions.Action.DESCRIBE, Topics.of(name));
+        return entry(resources.catalog.read(), kind, name);
+    }
+
+    Result statement(ObjectKind kind, RelationName name) {
+        CatalogEntry entry = described(kind, name);
+        if (entry.hasConnector() && !permissions.seesConnectors()) {
+            throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied: the statement of " + entry.describe()
+                    + " needs DescribeConfigs on the cluster");
+        }
+        return Result.rows(STATEMENT, Cursor.of(List.<Object[]>of(new Object[] {entry.text()})));
+    }
+
+    Result plan(ObjectKind kind, RelationName name) {
+        CatalogEntry entry = described(kind, name);
+        if (entry.dataflow() == null) {
+            throw SqlState.WRONG_OBJECT_TYPE.error(entry.describe() + " has no job to explain");
+        }
+        return plan(entry.dataflow());
+    }
+
+    static Result plan(Dataflow dataflow) {
+        return new Result(
+                "EXPLAIN", PLAN, Cursor.of(Exprs.map(new DataflowText(dataflow).lines(), line -> new Object[] {line})));
+    }
+}

@@ -1,0 +1,145 @@
+package io.millrace.sql.backend;
+
+import io.millrace.api.broker.Identity;
+import io.millrace.api.http.HttpError;
+import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.catalog.Backend;
+import io.millrace.sql.catalog.Caller;
+import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.catalog.Command;
+import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.catalog.Result;
+import io.millrace.sql.catalog.ScanBound;
+import io.millrace.sql.metastore.Catalog;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** The relations of one session, on the node's logs. */
+final class LogBackend implements Backend {
+
+    private final Resources resources;
+    private final Permissions permissions;
+    private final Relations relations;
+
+    private LogBackend(Resources resources, Permissions permissions) {
+        this.resources = resources;
+        this.permissions = permissions;
+        this.relations = new Relations(resources, permissions);
+    }
+
+    static Backend open(Resources resources, Caller caller) {
+        return new LogBackend(
+                resources,
+                new Permissions(
+                        resources.node,
+                        caller.principal() == null
+                                ? null
+                                : new Identity(caller.principal(), Objects.toString(caller.host(), ""))));
+    }
+
+    @Override
+    public Optional<Relation> find(RelationName name) {
+        return reporting(() -> relations.find(name).map(CatalogEntry.Member::relation));
+    }
+
+    @Override
+    public List<Relation> relations() {
+        return reporting(relations::declared);
+    }
+
+    @Override
+    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation) {
+        return reporting(() ->
+                new TopicScan(resources, permissions, relations.readable(relation), columns, bounds, cancellation));
+    }
+
+    @Override
+    public List<Column> describe(Command command) {
+        return switch (command) {
+            case Command.Subscribe subscribe -> Subscription.columns(subscribe.relation());
+            case Command.ShowObjects show -> Listings.columns(show.kind());
+            case Command.ShowCreate _ -> Listings.STATEMENT;
+            case Command.Explain _, Command.ExplainObject _ -> Listings.PLAN;
+            default -> List.of();
+        };
+    }
+
+    @Override
+    public Result execute(Command command, Execution execution) {
+        Creation creation = new Creation(resources, permissions, relations, execution);
+        Listings listings = new Listings(resources, permissions);
+        return reporting(() -> switch (command) {
+            case Command.CreateSource create -> creation.source(create);
+            case Command.CreateTable create -> creation.table(create);
+            case Command.CreateView create -> creation.view(create);
+            case Command.CreateMaterializedView create -> creation.materializedView(create);
+            case Command.CreateSink create -> creation.sink(create);
+            case Command.Drop drop -> new Lifecycle(resources).drop(drop, permissions, execution);
+            case Command.Insert insert ->
+                Result.done("INSERT 0 " + writer(insert.table(), true).write(insert.plan(), false, true, execution));
+            case Command.Update update ->
+                Result.done("UPDATE " + writer(update.table(), false).write(update.plan(), true, true, execution));
+            case Command.Delete delete ->
+                Result.done("DELETE " + writer(delete.table(), false).write(delete.plan(), true, false, execution));
+            case Command.Flush _ -> new Flush(resources, execution).all(permissions);
+            case Command.Subscribe subscribe ->
+                Result.rows(
+                        describe(command),
+                        new Subscription(
+                                resources,
+                                permissions,
+                                relations.readable(subscribe.relation()),
+                                subscribe,
+                                execution));
+            case Command.ShowObjects show -> listings.objects(show.kind());
+            case Command.ShowCreate show -> listings.statement(show.kind(), show.name());
+            case Command.Explain explain -> Listings.plan(creation.dataflow(explain.command()));
+            case Command.ExplainObject explain -> listings.plan(explain.kind(), explain.name());
+        });
+    }
+
+    private TableWriter writer(Relation table, boolean onlyInserts) {
+        Catalog catalog = resources.catalog.read();
+        resources.closeWritersExcept(catalog);
+        CatalogEntry entry = catalog.owner(table.name())
+                .filter(found -> found.kind() == ObjectKind.TABLE)
+                .orElseThrow(() -> SqlState.WRONG_OBJECT_TYPE.error(
+                        "cannot change \"" + table.name() + "\", because it was not made by CREATE TABLE"));
+        CatalogEntry.Member member = catalog.member(table.name()).orElseThrow();
+        permissions.require(Permissions.Action.WRITE, member.format().topic());
+        if (!member.relation().equals(table)) {
+            throw SqlState.SERIALIZATION_FAILURE.error(entry.describe() + " was replaced during the statement");
+        }
+        if (!onlyInserts && member.format().isAppendOnly()) {
+            throw SqlState.FEATURE_NOT_SUPPORTED.error(entry.describe() + " is append-only");
+        }
+        return resources.writer(entry);
+    }
+
+    /** Turns the failures of other services into SQL errors. */
+    static <T> T reporting(Supplier<T> action) {
+        try {
+            return action.get();
+        } catch (AuthorizationException e) {
+            throw new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, e.getMessage(), e);
+        } catch (HttpError e) {
+            throw new SqlException(
+                    e.status() == 403 ? SqlState.INSUFFICIENT_PRIVILEGE : SqlState.SYSTEM_ERROR, e.getMessage(), e);
+        } catch (KafkaException | UncheckedIOException e) {
+            throw new SqlException(SqlState.IO_ERROR, String.valueOf(e.getMessage()), e);
+        }
+    }
+}

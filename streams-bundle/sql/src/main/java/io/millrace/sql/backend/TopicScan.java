@@ -1,0 +1,145 @@
+package io.millrace.sql.backend;
+
+import io.millrace.api.log.LogReader;
+import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.ScanBound;
+import io.millrace.sql.format.RecordDecoder;
+import io.millrace.sql.format.RecordField;
+import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.operator.Context;
+import io.millrace.sql.operator.Receiver;
+import io.millrace.sql.operator.SourceOperator;
+import io.millrace.sql.platform.PartitionReader;
+import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.state.State;
+import io.millrace.sql.type.Column;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
+
+/** The rows of a relation at the start of a query. A record that cannot be read is an error. */
+final class TopicScan implements Cursor {
+
+    /** A partition, and the offset at which the scan ends. */
+    record Part(PartitionReader reader, SourceOperator source, long end) {}
+
+    private final TopicFormat format;
+    private final ScanRange range;
+    private final Cancellation cancellation;
+    private final Context context;
+    private final List<Part> parts = new ArrayList<>();
+    private Receiver changes = (_, _) -> {};
+    private Object[] appended;
+    private int index;
+    private Cursor folded;
+
+    TopicScan(
+            Resources resources,
+            Permissions permissions,
+            TopicFormat format,
+            List<Column> columns,
+            List<ScanBound> bounds,
+            Cancellation cancellation) {
+        this.format = format;
+        this.range = ScanRange.of(format, bounds);
+        this.cancellation = cancellation;
+        this.context = new Context(new State(resources.space(), null));
+        RegistryJson registry = permissions.registry();
+        int partitions = resources.topics.partitions(format.topic());
+        for (int partition = 0; partition < partitions; partition++) {
+            if (partition < range.min(RecordField.PARTITION) || partition > range.max(RecordField.PARTITION)) {
+                continue;
+            }
+            LogReader log = resources.topics.reader(format.topic(), partition);
+            // A commit returns before its marker is written, and a session must read its own writes.
+            long end = log.endOffset(
+                    format.own() ? LogReader.Isolation.READ_UNCOMMITTED : LogReader.Isolation.READ_COMMITTED);
+            long start = Math.max(log.startOffset(), range.min(RecordField.OFFSET));
+            if (range.min(RecordField.TIMESTAMP) > 0) {
+                start = Math.max(
+                        start,
+                        resources
+                                .topics
+                                .offsetAt(
+                                        new TopicPartition(format.topic(), partition),
+                                        range.min(RecordField.TIMESTAMP) / 1000)
+                                .orElse(end));
+            }
+            SourceOperator source = new SourceOperator(
+                    partition,
+                    new RecordDecoder(format, columns, partition, registry),
+                    format.isAppendOnly(),
+                    context,
+                    (row, weight) -> {
+                        appended = row;
+                        changes.accept(row, weight);
+                    });
+            parts.add(new Part(
+                    new PartitionReader(log, start), source, Math.min(end - 1, range.max(RecordField.OFFSET)) + 1));
+        }
+    }
+
+    @Override
+    public Object[] next() {
+        for (; index < parts.size(); index++) {
+            Part part = parts.get(index);
+            Object[] row = format.isAppendOnly() ? nextAppended(part) : nextFolded(part);
+            if (row != null) {
+                return row;
+            }
+            folded = null;
+        }
+        return null;
+    }
+
+    private Object[] nextAppended(Part part) {
+        appended = null;
+        boolean more = true;
+        while (appended == null && more) {
+            more = read(part, part.end);
+            context.requireNoBadRows();
+        }
+        return appended;
+    }
+
+    private Object[] nextFolded(Part part) {
+        if (folded == null) {
+            boolean more = true;
+            while (more) {
+                more = read(part, part.end);
+            }
+            context.requireNoBadRows();
+            folded = part.source.rows();
+        }
+        return folded.next();
+    }
+
+    /** Reads one record, and returns false if there is none before the offset. */
+    boolean read(Part part, long end) {
+        return LogBackend.reporting(() -> {
+            Record record = part.reader.next(end, cancellation);
+            if (record != null && !range.excludes(record)) {
+                part.source.read(record);
+            }
+            return record != null;
+        });
+    }
+
+    /** Returns the partitions for reading on after the scan. The receiver takes the changes. */
+    List<Part> follow(Receiver receiver) {
+        changes = receiver;
+        return parts;
+    }
+
+    void requireNoBadRows() {
+        context.requireNoBadRows();
+    }
+
+    @Override
+    public void close() {
+        context.state().close();
+    }
+}

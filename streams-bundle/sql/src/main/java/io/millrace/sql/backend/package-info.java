@@ -1,0 +1,2 @@
+/** Executes the statements that create, read and change sources, tables, views and sinks. */
+package io.millrace.sql.backend;

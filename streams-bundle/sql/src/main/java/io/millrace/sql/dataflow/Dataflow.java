@@ -1,0 +1,81 @@
+package io.millrace.sql.dataflow;
+
+import io.millrace.sql.format.RowFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The physical plan of a view. It is stored with the view, so a later planner does not change what the view's state
+ * means: the index of a step names its state. Stage 0 reads all topics. Each later stage reads one shuffle topic.
+ *
+ * @param steps           each after its inputs; the last one writes the result
+ * @param inputPartitions the number of tasks of stage 0
+ * @param partitions      the number of tasks of each later stage
+ */
+public record Dataflow(int version, List<Step> steps, int inputPartitions, int partitions) {
+
+    static final int VERSION = 1;
+
+    /** @param stage where it runs; for a shuffle, where its rows arrive */
+    public record Step(int stage, List<Integer> inputs, Operation operation) {}
+
+    public static Dataflow parse(String json) {
+        int stored = StoredJson.tree(json).path("version").asInt();
+        if (stored != VERSION) {
+            throw new IllegalArgumentException("its plan has version " + stored + ", and this release reads version "
+                    + VERSION + "; upgrade the node");
+        }
+        return StoredJson.read(json, Dataflow.class);
+    }
+
+    public String toJson() {
+        return StoredJson.write(this);
+    }
+
+    public int stages() {
+        return steps.getLast().stage() + 1;
+    }
+
+    public int tasks(int stage) {
+        return stage == 0 ? inputPartitions : partitions;
+    }
+
+    public RowFormat output() {
+        return ((Operation.Write) steps.getLast().operation()).format();
+    }
+
+    public Dataflow withOutput(RowFormat format) {
+        List<Step> changed = new ArrayList<>(steps);
+        Step last = changed.removeLast();
+        changed.add(new Step(last.stage(), last.inputs(), new Operation.Write(format)));
+        return new Dataflow(version, changed, inputPartitions, partitions);
+    }
+
+    /** The topics that it reads. */
+    public Set<String> topics() {
+        return reads().map(read -> read.format().topic()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public boolean hasWatermark() {
+        return reads().anyMatch(read -> read.time() >= 0);
+    }
+
+    private Stream<Operation.Read> reads() {
+        return steps.stream()
+                .map(Step::operation)
+                .filter(Operation.Read.class::isInstance)
+                .map(Operation.Read.class::cast);
+    }
+
+    /** Whether any rows are shuffled from one stage to the other. */
+    public boolean shuffles(int from, int to) {
+        return steps.stream()
+                .anyMatch(step -> step.operation() instanceof Operation.Shuffle
+                        && step.stage() == to
+                        && steps.get(step.inputs().getFirst()).stage() == from);
+    }
+}

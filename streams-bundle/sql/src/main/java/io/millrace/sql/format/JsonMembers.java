@@ -1,0 +1,167 @@
+package io.millrace.sql.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Finds some members of a JSON object without parsing the others, which is most of the cost of a view. Of the others it
+ * checks only that quotes and brackets are balanced. For one thread.
+ */
+final class JsonMembers {
+
+    private final byte[][] names;
+    private final int[] starts;
+    private final int[] ends;
+    private byte[] json;
+    private int limit;
+    private int count;
+
+    /** @param names distinct; null for an index that is not a member */
+    JsonMembers(List<String> names) {
+        this.names = names.stream()
+                .map(name -> name == null ? null : name.getBytes(UTF_8))
+                .toArray(byte[][]::new);
+        starts = new int[names.size()];
+        ends = new int[names.size()];
+    }
+
+    /** @throws SqlException if the range is not an object */
+    void scan(byte[] bytes, int from, int to) {
+        json = bytes;
+        limit = to;
+        count = 0;
+        Arrays.fill(starts, -1);
+        int at = expect(skipSpace(from), '{');
+        boolean more = peek(at) != '}';
+        while (more) {
+            if (peek(at) != '"') {
+                throw malformed();
+            }
+            int nameEnd = skipString(at);
+            int index = indexOf(at, nameEnd);
+            int start = expect(skipSpace(nameEnd), ':');
+            int end = skipValue(start);
+            if (index >= 0) {
+                starts[index] = start;
+                ends[index] = end;
+            }
+            count++;
+            at = skipSpace(end);
+            more = peek(at) == ',';
+            at = more ? skipSpace(at + 1) : at;
+        }
+        if (expect(at, '}') != limit) {
+            throw malformed();
+        }
+    }
+
+    /** The number of all members. */
+    int count() {
+        return count;
+    }
+
+    /** Returns -1 if the member is missing. */
+    int start(int index) {
+        return starts[index];
+    }
+
+    int end(int index) {
+        return ends[index];
+    }
+
+    boolean isObject(int index) {
+        return starts[index] >= 0 && json[starts[index]] == '{';
+    }
+
+    private int indexOf(int start, int end) {
+        int length = end - start - 2;
+        for (int i = 0; i < names.length; i++) {
+            byte[] name = names[i];
+            if (name != null && name.length == length && Arrays.equals(name, 0, length, json, start + 1, end - 1)) {
+                return i;
+            }
+        }
+        for (int at = start + 1; at < end - 1; at++) {
+            if (json[at] == '\\') {
+                byte[] unescaped = JsonValues.string(json, start, end).getBytes(UTF_8);
+                return IntStream.range(0, names.length)
+                        .filter(i -> Arrays.equals(names[i], unescaped))
+                        .findFirst()
+                        .orElse(-1);
+            }
+        }
+        return -1;
+    }
+
+    private int skipValue(int start) {
+        int first = peek(start);
+        if (first == '"') {
+            return skipString(start);
+        }
+        int at = start;
+        if (first == '{' || first == '[') {
+            int depth = 0;
+            do {
+                int next = peek(at);
+                depth += next == '{' || next == '[' ? 1 : next == '}' || next == ']' ? -1 : 0;
+                at = next == '"' ? skipString(at) : at + 1;
+            } while (depth > 0);
+            return at;
+        }
+        while (at < limit && json[at] > ' ' && json[at] != ',' && json[at] != '}') {
+            at++;
+        }
+        if (at == start) {
+            throw malformed();
+        }
+        return at;
+    }
+
+    private int skipString(int start) {
+        byte[] bytes = json;
+        int at = start + 1;
+        while (at < limit) {
+            byte next = bytes[at++];
+            if (next == '"') {
+                return at;
+            }
+            if (next == '\\') {
+                at++;
+            }
+        }
+        throw malformed();
+    }
+
+    private int skipSpace(int from) {
+        int at = from;
+        while (at < limit
+                && json[at] <= ' '
+                && (json[at] == ' ' || json[at] == '\n' || json[at] == '\r' || json[at] == '\t')) {
+            at++;
+        }
+        return at;
+    }
+
+    private int expect(int at, char wanted) {
+        if (peek(at) != wanted) {
+            throw malformed();
+        }
+        return skipSpace(at + 1);
+    }
+
+    private int peek(int at) {
+        if (at >= limit) {
+            throw malformed();
+        }
+        return json[at];
+    }
+
+    private static SqlException malformed() {
+        return SqlState.INVALID_TEXT_REPRESENTATION.error("it is not a JSON object");
+    }
+}

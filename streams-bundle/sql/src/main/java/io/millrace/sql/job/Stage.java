@@ -1,0 +1,120 @@
+package io.millrace.sql.job;
+
+import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.dataflow.Operation;
+import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.operator.AggregateOperator;
+import io.millrace.sql.operator.Context;
+import io.millrace.sql.operator.JoinOperator;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Receiver;
+import io.millrace.sql.operator.SessionOperator;
+import io.millrace.sql.operator.StatelessOperator;
+import io.millrace.sql.operator.TemporalJoinOperator;
+import io.millrace.sql.operator.TopNOperator;
+import io.millrace.sql.operator.WindowFunctionOperator;
+import io.millrace.sql.operator.WriteOperator;
+import io.millrace.sql.plan.Plan;
+import io.millrace.streams.flow.Output;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/** The operators of one stage in one task, connected to each other. */
+final class Stage {
+
+    /** Sends a record in the task's transaction. */
+    interface Sender {
+        void send(String topic, int partition, byte[] key, byte[] value);
+    }
+
+    private final ViewJob job;
+    private final int task;
+    private final Context context;
+    private final Sender sender;
+
+    /** By step: who takes its rows in this stage, or null. */
+    private final Receiver[] receivers;
+
+    private final Deque<Operator> operators = new ArrayDeque<>();
+
+    Stage(ViewJob job, int number, int task, Context context, Sender sender) {
+        this.job = job;
+        this.task = task;
+        this.context = context;
+        this.sender = sender;
+        List<Dataflow.Step> steps = job.dataflow().steps();
+        receivers = new Receiver[steps.size()];
+        for (int id = steps.size() - 1; id >= 0; id--) {
+            Dataflow.Step step = steps.get(id);
+            int runsIn = (step.operation() instanceof Operation.Shuffle
+                            ? steps.get(step.inputs().getFirst())
+                            : step)
+                    .stage();
+            if (runsIn == number && !(step.operation() instanceof Operation.Read)) {
+                Operator operator = operator(id, step);
+                operators.addFirst(operator);
+                for (int i = 0; i < step.inputs().size(); i++) {
+                    receivers[step.inputs().get(i)] = operator.input(i);
+                }
+            }
+        }
+    }
+
+    private Operator operator(int id, Dataflow.Step step) {
+        Receiver out = receivers[id];
+        return switch (step.operation()) {
+            case Operation.Read _ -> throw new IllegalArgumentException("a source takes records, not rows");
+            case Operation.Stateless op -> new StatelessOperator(op.node(), context, out);
+            case Operation.Shuffle op -> {
+                String topic = job.shuffleTopic(step.stage());
+                yield new Shuffle(
+                        id,
+                        op.keys(),
+                        job.dataflow().partitions(),
+                        context,
+                        (partition, value) -> sender.send(topic, partition, null, value));
+            }
+            case Operation.Aggregate op ->
+                new AggregateOperator(
+                        id, (Plan.Aggregate) op.node(), op.retracting(), op.windows(), op.emitOnClose(), context, out);
+            case Operation.Join op -> new JoinOperator(id, (Plan.Join) op.node(), op.interval(), context, out);
+            case Operation.TemporalJoin op ->
+                new TemporalJoinOperator(
+                        id,
+                        (Plan.TemporalJoin) op.node(),
+                        op.rightColumns(),
+                        op.leftTime(),
+                        op.rightTime(),
+                        context,
+                        out);
+            case Operation.TopN op ->
+                new TopNOperator(id, (Plan.TopN) op.node(), op.retracting(), op.windows(), context, out);
+            case Operation.WindowFunction op ->
+                new WindowFunctionOperator(
+                        id, ((Plan.Window) op.node()).calls(), op.partition(), op.windows(), context, out);
+            case Operation.Session op ->
+                new SessionOperator(id, (Plan.TimeWindow) op.node(), op.time(), op.emitOnClose(), context, out);
+            case Operation.Write(RowFormat format) -> {
+                int partition = job.dataflow().partitions() == 1 || !format.isKeyed()
+                        ? task % job.dataflow().partitions()
+                        : Output.BY_KEY;
+                yield new WriteOperator(
+                        id, format, task, context, (key, value) -> sender.send(format.topic(), partition, key, value));
+            }
+        };
+    }
+
+    Receiver receiver(int step) {
+        return receivers[step];
+    }
+
+    void initialize() {
+        operators.forEach(Operator::initialize);
+    }
+
+    void flush(long watermark) {
+        operators.forEach(operator -> operator.flush(watermark));
+        context.setWatermark(watermark);
+    }
+}

@@ -1,0 +1,86 @@
+package io.millrace.sql.metastore;
+
+import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.type.RelationName;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A source, table, view or sink. It holds no secret. The names of its components are stored.
+ *
+ * @param id           tells it from other objects that had or will have its name
+ * @param text         the statement, with passwords masked
+ * @param members      the relations that it provides; a source from a database has one for each table
+ * @param topics       the topics that are deleted with it, each with its id, which is empty until it is created
+ * @param dataflow     null unless it has a job
+ * @param hasConnector whether it has a connector
+ */
+public record CatalogEntry(
+        String id,
+        RelationName name,
+        ObjectKind kind,
+        Status status,
+        String text,
+        List<Member> members,
+        List<RelationName> dependencies,
+        Map<String, String> topics,
+        Dataflow dataflow,
+        boolean hasConnector) {
+
+    private static final int MAX_LABEL_LENGTH = 40;
+
+    /** An object is stored before its parts are created and after they are deleted, so a crash leaves none behind unseen. */
+    public enum Status {
+        CREATING,
+        READY,
+        DROPPING
+    }
+
+    /** @param format null for a plain view */
+    public record Member(Relation relation, TopicFormat format) {}
+
+    /** The name of its job and of its connector. */
+    public String workerName() {
+        return workerName(name, id);
+    }
+
+    public static String workerName(RelationName name, String id) {
+        String label = name.toString().replaceAll("[^A-Za-z0-9_]", "_");
+        return "sql-" + label.substring(0, Math.min(label.length(), MAX_LABEL_LENGTH)) + "-" + id;
+    }
+
+    public CatalogEntry with(Status newStatus, Map<String, String> newTopics) {
+        return new CatalogEntry(
+                id, name, kind, newStatus, text, members, dependencies, newTopics, dataflow, hasConnector);
+    }
+
+    /** Its own name and those of its relations. */
+    public Set<RelationName> names() {
+        return Stream.concat(
+                        Stream.of(name),
+                        members.stream().map(member -> member.relation().name()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether it names the other object or reads one of its topics. */
+    public boolean dependsOn(CatalogEntry other) {
+        Stream<String> read = dataflow != null
+                ? dataflow.topics().stream()
+                : members.stream().map(Member::format).filter(Objects::nonNull).map(TopicFormat::topic);
+        return !id.equals(other.id)
+                && (dependencies.stream().anyMatch(other.names()::contains)
+                        || read.anyMatch(other.topics::containsKey));
+    }
+
+    public String describe() {
+        return kind.keywords().toLowerCase(Locale.ROOT) + " " + name;
+    }
+}

@@ -1,0 +1,2 @@
+/** The SQL objects of a cluster, stored in a compacted topic. */
+package io.millrace.sql.metastore;

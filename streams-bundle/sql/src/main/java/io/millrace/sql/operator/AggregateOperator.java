@@ -1,0 +1,286 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.function.Accumulator;
+import io.millrace.sql.function.Evaluators;
+import io.millrace.sql.plan.Plan;
+import io.millrace.sql.state.Bags;
+import io.millrace.sql.state.State;
+import io.millrace.sql.state.Timers;
+import io.millrace.sql.type.Bytes;
+import io.millrace.sql.type.RowCodec;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.Values;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** GROUP BY. It reads and writes the state of a group once for each batch of changes. */
+public final class AggregateOperator implements Operator {
+
+    private static final int GROUPS = 0;
+    private static final int TIMERS = 1;
+    private static final int KEY_SPELLINGS = 2;
+    private static final int FIRST_CALL = 3;
+
+    /** The stored fields of a group are its row count, its result, whether that failed, and then one for each call. */
+    private static final int FIXED_FIELDS = 3;
+
+    private final int id;
+    private final Context context;
+    private final State state;
+    private final Bags bags;
+    private final Timers timers;
+    private final Receiver out;
+    private final UnaryOperator<Object[]> keys;
+    private final boolean global;
+    private final boolean tracksSpellings;
+    private final AggregateState[] calls;
+    private final List<TimeBound> windows;
+    private final boolean emitOnClose;
+    private final Map<Bytes, Group> changed = new LinkedHashMap<>();
+    private int pending;
+
+    private final class Group {
+        final byte[] encodedKey;
+        final Accumulator[] accumulators = new Accumulator[calls.length];
+
+        /** The net changes of the remembered rows, by slot. Null while there are none. */
+        Map<Slotted, Bags.Copies> remembered;
+
+        Object[] key;
+        long rows;
+        Object[] result;
+        boolean failed;
+        boolean stored;
+
+        Group(byte[] encodedKey, Object[] key) {
+            this.encodedKey = encodedKey;
+            this.key = key;
+            byte[] bytes = state.get(name(GROUPS));
+            Object[] fields = bytes == null ? null : RowCodec.decode(bytes);
+            Arrays.setAll(
+                    accumulators,
+                    i -> calls[i].accumulator(fields == null ? null : (List<?>) fields[FIXED_FIELDS + i]));
+            if (fields != null) {
+                stored = true;
+                rows = (Long) fields[0];
+                result = fields[1] == null ? null : ((List<?>) fields[1]).toArray();
+                failed = (Boolean) fields[2];
+            }
+        }
+
+        byte[] name(int slot) {
+            return State.group(id, slot, encodedKey);
+        }
+
+        void remember(int slot, Bags.Copies change) {
+            if (remembered == null) {
+                remembered = new HashMap<>();
+            }
+            remembered.merge(new Slotted(slot, new Bytes(change.item())), change, Bags.Copies::plus);
+            pending++;
+        }
+    }
+
+    private record Slotted(int slot, Bytes item) {}
+
+    /**
+     * @param windows     the keys that are window bounds; a group is closed and forgotten once one of them is late
+     * @param emitOnClose whether a group has a result only once it is closed
+     */
+    public AggregateOperator(
+            int id,
+            Plan.Aggregate node,
+            boolean retracting,
+            List<TimeBound> windows,
+            boolean emitOnClose,
+            Context context,
+            Receiver out) {
+        this.id = id;
+        this.context = context;
+        this.state = context.state();
+        this.bags = new Bags(state);
+        this.timers = new Timers(state, State.group(id, TIMERS));
+        this.out = out;
+        this.keys = Evaluators.projection(node.keys());
+        this.global = node.keys().isEmpty();
+        this.tracksSpellings = retracting && Spelling.varies(node.keys());
+        this.calls = node.calls().stream()
+                .map(call -> new AggregateState(call, retracting, state))
+                .toArray(AggregateState[]::new);
+        this.windows = windows;
+        this.emitOnClose = emitOnClose;
+    }
+
+    @Override
+    public Receiver input(int index) {
+        return this::add;
+    }
+
+    @Override
+    public void initialize() {
+        if (global) {
+            group(RowCodec.key(new Object[0]), new Object[0]);
+        }
+    }
+
+    private Group group(byte[] encodedKey, Object[] key) {
+        Bytes name = new Bytes(encodedKey);
+        Group group = changed.get(name);
+        if (group == null) {
+            group = new Group(encodedKey, key);
+            changed.put(name, group);
+            pending++;
+        }
+        return group;
+    }
+
+    private void add(Object[] row, long weight) {
+        Object[] key;
+        byte[] encodedKey;
+        Bags.Copies spelling;
+        Object[][] arguments = new Object[calls.length][];
+        Bags.Copies[] copies = new Bags.Copies[calls.length];
+        try {
+            key = keys.apply(row);
+            encodedKey = Bags.checked(RowCodec.key(key));
+            spelling = tracksSpellings ? Bags.Copies.of(key, weight) : null;
+            for (int i = 0; i < calls.length; i++) {
+                arguments[i] = calls[i].arguments(row);
+                copies[i] = arguments[i] != null && calls[i].keepsRows() ? calls[i].copies(arguments[i], weight) : null;
+            }
+        } catch (SqlException e) {
+            context.bad(e, weight);
+            return;
+        }
+        if (TimeBound.expiry(windows, key) < context.watermark()) {
+            context.late(weight);
+            return;
+        }
+        Group group = group(encodedKey, key);
+        group.rows += weight;
+        if (spelling != null) {
+            group.remember(KEY_SPELLINGS, spelling);
+        }
+        for (int i = 0; i < calls.length; i++) {
+            if (copies[i] != null) {
+                group.remember(FIRST_CALL + i, copies[i]);
+            } else if (arguments[i] != null) {
+                group.accumulators[i].add(arguments[i], weight);
+            }
+        }
+        if (pending >= BATCH) {
+            drain();
+        }
+    }
+
+    @Override
+    public void flush(long watermark) {
+        drain();
+        timers.fire(watermark, this::close);
+    }
+
+    private void drain() {
+        for (Group group : changed.values()) {
+            if (group.remembered != null) {
+                group.remembered.forEach((name, change) -> apply(group, name.slot(), change));
+            }
+            if (!emitOnClose) {
+                emit(group);
+            }
+            store(group);
+        }
+        changed.clear();
+        pending = 0;
+    }
+
+    private void apply(Group group, int slot, Bags.Copies change) {
+        if (change.count() != 0 && slot == KEY_SPELLINGS) {
+            bags.add(group.name(slot), change);
+        } else if (change.count() != 0) {
+            calls[slot - FIRST_CALL].add(group.name(slot), group.accumulators[slot - FIRST_CALL], change);
+        }
+    }
+
+    private void emit(Group group) {
+        if (group.failed) {
+            context.badRowGone();
+            group.failed = false;
+        }
+        Object[] result = null;
+        try {
+            result = group.rows > 0 || global ? result(group) : null;
+        } catch (SqlException e) {
+            context.bad(e, 1);
+            group.failed = true;
+        }
+        if (!Arrays.equals(result, group.result)) {
+            if (group.result != null) {
+                out.accept(group.result, -1);
+            }
+            if (result != null) {
+                out.accept(result, 1);
+            }
+            group.result = result;
+        }
+    }
+
+    private Object[] result(Group group) {
+        Object[] key = tracksSpellings ? bags.first(group.name(KEY_SPELLINGS)).row() : group.key;
+        Object[] result = Arrays.copyOf(key, key.length + calls.length);
+        if (!tracksSpellings && group.result != null) {
+            // The key stays as the group's first row spelled it.
+            System.arraycopy(group.result, 0, result, 0, key.length);
+        }
+        for (int i = 0; i < calls.length; i++) {
+            result[key.length + i] =
+                    calls[i].result(calls[i].keepsRows() ? group.name(FIRST_CALL + i) : null, group.accumulators[i]);
+        }
+        if (Values.size(result) > Bags.MAX_ROW_BYTES / 2) {
+            Bags.checked(RowCodec.encode(result));
+        }
+        return result;
+    }
+
+    private void store(Group group) {
+        if (group.rows == 0 && !global) {
+            if (group.stored) {
+                state.put(group.name(GROUPS), null);
+            }
+            return;
+        }
+        Object[] fields = new Object[FIXED_FIELDS + calls.length];
+        fields[0] = group.rows;
+        // A group that is not emitted yet keeps its key there.
+        fields[1] = emitOnClose ? Arrays.asList(group.key) : group.result == null ? null : Arrays.asList(group.result);
+        fields[2] = group.failed;
+        for (int i = 0; i < calls.length; i++) {
+            fields[FIXED_FIELDS + i] = group.accumulators[i] == null ? null : group.accumulators[i].state();
+        }
+        state.put(group.name(GROUPS), RowCodec.encode(fields));
+        if (!group.stored && !windows.isEmpty()) {
+            timers.schedule(TimeBound.expiry(windows, group.key), group.encodedKey);
+        }
+    }
+
+    private void close(byte[] encodedKey) {
+        Group group = emitOnClose ? new Group(encodedKey, null) : null;
+        if (group != null && group.stored) {
+            group.key = group.result;
+            group.result = null;
+            emit(group);
+        }
+        state.put(State.group(id, GROUPS, encodedKey), null);
+        if (tracksSpellings) {
+            state.clear(State.group(id, KEY_SPELLINGS, encodedKey));
+        }
+        for (int i = 0; i < calls.length; i++) {
+            if (calls[i].keepsRows()) {
+                state.clear(State.group(id, FIRST_CALL + i, encodedKey));
+            }
+        }
+    }
+}

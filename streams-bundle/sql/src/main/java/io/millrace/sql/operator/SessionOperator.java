@@ -1,0 +1,114 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.plan.Plan;
+import io.millrace.sql.state.Bags;
+import io.millrace.sql.state.SortBytes;
+import io.millrace.sql.type.DateTimes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Assigns rows to session windows. With a watermark, it forgets a session once no row can extend it. */
+public final class SessionOperator extends PartitionOperator {
+
+    private final Plan.TimeWindow node;
+    private final TimeBound bound;
+    private final boolean emitOnClose;
+
+    /** @param bound null if the time has no watermark */
+    public SessionOperator(
+            int id, Plan.TimeWindow node, TimeBound bound, boolean emitOnClose, Context context, Receiver out) {
+        super(id, node.partition(), List.of(), context, out);
+        this.node = node;
+        this.bound = bound;
+        this.emitOnClose = emitOnClose;
+    }
+
+    @Override
+    void add(Object[] row, long weight) {
+        if (row[node.time()] instanceof Long time) {
+            if (bound != null && TimeBound.plus(time, bound.lag()) < context.watermark()) {
+                context.late(weight);
+            } else {
+                super.add(row, weight);
+            }
+        }
+    }
+
+    @Override
+    byte[] order(Object[] row) {
+        long time = DateTimes.finite((Long) row[node.time()]);
+        DateTimes.checkTimestamp(time + node.size());
+        return SortBytes.ofTime(time);
+    }
+
+    @Override
+    void compute(List<Bags.Copies> rows, Receiver result) {
+        int first = 0;
+        for (int i = 0; i < rows.size(); i++) {
+            if (i == rows.size() - 1 || time(rows.get(i + 1)) >= end(rows.get(i))) {
+                for (Bags.Copies copies : rows.subList(first, i + 1)) {
+                    result.accept(
+                            StatelessOperator.inWindow(copies.row(), time(rows.get(first)), end(rows.get(i))),
+                            copies.count());
+                }
+                first = i + 1;
+            }
+        }
+    }
+
+    private static long time(Bags.Copies copies) {
+        return SortBytes.time(copies.item());
+    }
+
+    private long end(Bags.Copies last) {
+        return time(last) + node.size();
+    }
+
+    /** The last watermark at which a row can still join the session. */
+    private long expiry(Bags.Copies last) {
+        return TimeBound.plus(end(last) - 1, bound.lag());
+    }
+
+    @Override
+    void update(byte[] key, TreeMap<byte[], Bags.Copies> changes) {
+        if (emitOnClose) {
+            changes.values().forEach(change -> bags.add(group(key), change));
+        } else {
+            super.update(key, changes);
+        }
+        if (bound != null) {
+            timers.schedule(expiry(changes.firstEntry().getValue()), key);
+        }
+    }
+
+    @Override
+    void onTimer(byte[] key, long watermark) {
+        byte[] group = group(key);
+        List<Bags.Copies> session = new ArrayList<>();
+        for (Bags.Copies copies : bags.scan(group)) {
+            if (!session.isEmpty() && time(copies) >= end(session.getLast()) && !close(key, session, watermark)) {
+                return;
+            }
+            session.add(copies);
+        }
+        if (!session.isEmpty()) {
+            close(key, session, watermark);
+        }
+    }
+
+    /** Returns false, and sets the session's timer, if it is still open. */
+    private boolean close(byte[] key, List<Bags.Copies> session, long watermark) {
+        if (expiry(session.getLast()) >= watermark) {
+            timers.schedule(expiry(session.getLast()), key);
+            return false;
+        }
+        if (emitOnClose) {
+            compute(session, out);
+        }
+        byte[] group = group(key);
+        session.forEach(copies -> bags.put(group, copies.with(0, 0)));
+        session.clear();
+        return true;
+    }
+}

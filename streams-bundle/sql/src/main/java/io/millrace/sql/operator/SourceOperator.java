@@ -1,0 +1,125 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.format.RecordDecoder;
+import io.millrace.sql.state.Bags;
+import io.millrace.sql.state.State;
+import io.millrace.sql.type.RowCodec;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import java.util.Arrays;
+import java.util.Iterator;
+import org.apache.kafka.common.record.internal.Record;
+
+/**
+ * Turns the records of one partition into changes. For a relation with a key it keeps the last row of each key and
+ * retracts that, because a change event need not have the old row, and a snapshot may be repeated.
+ */
+public final class SourceOperator {
+
+    /** The state of a key whose row cannot be read. */
+    private static final byte[] UNREADABLE = new byte[0];
+
+    private final RecordDecoder decoder;
+    private final boolean appendOnly;
+    private final Context context;
+    private final State state;
+    private final byte[] rows;
+    private final Receiver out;
+
+    public SourceOperator(int id, RecordDecoder decoder, boolean appendOnly, Context context, Receiver out) {
+        this.decoder = decoder;
+        this.appendOnly = appendOnly;
+        this.context = context;
+        this.state = context.state();
+        this.rows = State.group(id, 0);
+        this.out = out;
+    }
+
+    public void read(Record record) {
+        Object[] row = null;
+        RecordDecoder.Change change = null;
+        try {
+            if (appendOnly) {
+                row = decoder.row(record);
+            } else {
+                change = decoder.change(record);
+            }
+        } catch (SqlException e) {
+            context.bad(e, 1);
+            return;
+        }
+        switch (change) {
+            case null -> out.accept(row, 1);
+            case RecordDecoder.Change.Put put -> put(put.key(), put.row(), record);
+            case RecordDecoder.Change.Unreadable unreadable -> reject(unreadable.key(), unreadable.problem());
+            case RecordDecoder.Change.Delete delete -> delete(delete.key(), state.get(rows, delete.key()));
+            case RecordDecoder.Change.Truncate _ ->
+                state.scan(rows).forEach(entry -> delete(entry.item(), entry.value()));
+        }
+    }
+
+    private void put(byte[] key, Object[] row, Record record) {
+        byte[] previous = state.get(rows, key);
+        byte[] encoded;
+        try {
+            fillUnchanged(row, previous, record);
+            encoded = Bags.checked(RowCodec.encode(row));
+        } catch (SqlException e) {
+            reject(key, e);
+            return;
+        }
+        if (!Arrays.equals(previous, encoded)) {
+            state.put(rows, key, encoded);
+            retract(previous);
+            out.accept(row, 1);
+        }
+    }
+
+    private static void fillUnchanged(Object[] row, byte[] previous, Record record) {
+        for (int i = 0; i < row.length; i++) {
+            if (row[i] == RecordDecoder.UNCHANGED) {
+                if (previous == null || previous.length == 0) {
+                    throw SqlState.DATA_EXCEPTION.error("the change at offset " + record.offset()
+                            + " lacks a large value, and no earlier one has it; take a snapshot of the table");
+                }
+                row[i] = RowCodec.decode(previous)[i];
+            }
+        }
+    }
+
+    private void reject(byte[] key, SqlException problem) {
+        retract(state.get(rows, key));
+        state.put(rows, key, UNREADABLE);
+        context.bad(problem, 1);
+    }
+
+    private void delete(byte[] key, byte[] previous) {
+        if (previous != null) {
+            state.put(rows, key, null);
+            retract(previous);
+        }
+    }
+
+    private void retract(byte[] previous) {
+        if (previous != null && previous.length == 0) {
+            context.badRowGone();
+        } else if (previous != null) {
+            out.accept(RowCodec.decode(previous), -1);
+        }
+    }
+
+    /** Returns the current rows of a relation with a key. It is valid until the next record is read. */
+    public Cursor rows() {
+        Iterator<State.Entry> entries = state.scan(rows).iterator();
+        return () -> {
+            while (entries.hasNext()) {
+                byte[] encoded = entries.next().value();
+                if (encoded.length > 0) {
+                    return RowCodec.decode(encoded);
+                }
+            }
+            return null;
+        };
+    }
+}

@@ -1,0 +1,2 @@
+/** Operators that turn changes of their inputs into changes of their result. No threads, clocks or sockets. */
+package io.millrace.sql.operator;

@@ -1,0 +1,2 @@
+/** The SQL bundle's activator. */
+package io.millrace.sql;

@@ -1,0 +1,122 @@
+package io.millrace.sql.platform;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
+import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.OtherNodes;
+import io.millrace.sql.dataflow.StoredJson;
+import io.millrace.sql.type.SqlState;
+import java.io.ByteArrayInputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.osgi.framework.InvalidSyntaxException;
+
+/** Calls the node's own REST resources for connectors and jobs, with the platform's rights. Thread-safe. */
+public record LocalRest(Node node) {
+
+    private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
+    private static final int UNAVAILABLE = 503;
+
+    /** Returns empty if the resource does not exist. */
+    public Optional<JsonNode> get(String... path) {
+        return call("GET", null, path);
+    }
+
+    public void createConnector(String name, Map<String, String> config) {
+        if (call("PUT", config, "connectors", name, "config").isEmpty()) {
+            throw SqlState.CANNOT_CONNECT_NOW.error("the node has no Connect runtime");
+        }
+    }
+
+    public void deleteConnector(String name) {
+        call("DELETE", null, "connectors", name);
+    }
+
+    /** Returns why the job or its absence keeps a view from advancing; empty if it runs or is about to. */
+    public Optional<String> jobFailure(String job) {
+        Optional<JsonNode> status = get("jobs", job);
+        if (status.isEmpty()) {
+            return Optional.of("its job " + job + " does not exist");
+        }
+        String state = status.get().path("state").asText();
+        return state.equals("FAILED") || state.equals("WAITING")
+                ? Optional.of("its job " + job + " is " + state + ": "
+                        + status.get().path("detail").asText())
+                : Optional.empty();
+    }
+
+    /** @param detail the first line of the error, if any */
+    public record Status(String state, String detail) {}
+
+    public Status connectorStatus(String connector) {
+        Optional<JsonNode> status = get("connectors", connector, "status");
+        if (status.isEmpty()) {
+            return new Status("MISSING", "");
+        }
+        return Stream.concat(
+                        Stream.of(status.get().path("connector")),
+                        status.get().path("tasks").valueStream())
+                .map(part -> new Status(
+                        part.path("state").asText(),
+                        part.path("trace").asText().lines().findFirst().orElse("")))
+                .filter(part -> !part.state.equals("RUNNING"))
+                .findFirst()
+                .orElse(new Status("RUNNING", ""));
+    }
+
+    private Optional<JsonNode> call(String method, Object body, String... path) {
+        byte[] bytes = body == null ? new byte[0] : StoredJson.write(body).getBytes(UTF_8);
+        HttpAnswer[] answer = new HttpAnswer[1];
+        Node.eventually(() -> {
+            answer[0] = send(new HttpCall(
+                    method,
+                    List.of(path),
+                    Map.of(),
+                    Map.of("content-type", "application/json", "content-length", Integer.toString(bytes.length)),
+                    new ByteArrayInputStream(bytes)));
+            return answer[0].status() != UNAVAILABLE && answer[0].status() != CONFLICT;
+        });
+        int status = answer[0].status();
+        if (status == NOT_FOUND) {
+            return Optional.empty();
+        }
+        JsonNode json = StoredJson.tree(answer[0].body().length == 0 ? "{}" : new String(answer[0].body(), UTF_8));
+        if (status >= 300) {
+            throw (status == 400 ? SqlState.INVALID_OBJECT_DEFINITION : SqlState.SYSTEM_ERROR)
+                    .error(json.path("message").asText());
+        }
+        return Optional.of(json);
+    }
+
+    private HttpAnswer send(HttpCall call) {
+        try {
+            HttpResource resource = resource(call.path().getFirst());
+            Optional<OtherNodes> others = node.find(OtherNodes.class);
+            Optional<HttpAnswer> forwarded = resource.duty() == null || others.isEmpty()
+                    ? Optional.empty()
+                    : others.get().askLeader(resource.duty(), call);
+            return forwarded.isPresent() ? forwarded.get() : resource.handle(call);
+        } catch (InterruptedException e) {
+            throw Node.interrupted(e);
+        } catch (Exception e) {
+            return HttpAnswer.json(
+                    e instanceof HttpError error ? error.status() : 500,
+                    StoredJson.write(Map.of("message", String.valueOf(e.getMessage()))));
+        }
+    }
+
+    private HttpResource resource(String path) throws InvalidSyntaxException {
+        return node.context().getServiceReferences(HttpResource.class, null).stream()
+                .map(node.context()::getService)
+                .filter(resource -> resource != null && resource.paths().contains(path))
+                .findFirst()
+                .orElseThrow(() -> new HttpError(UNAVAILABLE, "the node has no " + path + " yet"));
+    }
+}

@@ -1,0 +1,94 @@
+package io.millrace.sql.platform;
+
+import io.millrace.api.log.LogReader;
+import io.millrace.api.log.LogSlice;
+import io.millrace.api.log.OffsetOutOfRangeException;
+import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import io.millrace.streams.flow.CommittedRecords;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import org.apache.kafka.common.record.internal.Record;
+
+/** Reads the committed records of one partition in order. For one thread. */
+public final class PartitionReader {
+
+    private static final int SLICE_BYTES = 500 << 10;
+    private static final Duration WAIT = Duration.ofMillis(200);
+
+    private final LogReader log;
+    private Iterator<Record> records = Collections.emptyIterator();
+    private Record head;
+    private long position;
+    private long sliceEnd;
+
+    public PartitionReader(LogReader log, long from) {
+        this.log = log;
+        this.position = from;
+        this.sliceEnd = from;
+    }
+
+    public LogReader log() {
+        return log;
+    }
+
+    /** The offset after the last record, including those of open transactions. */
+    public long highWatermark() {
+        return log.endOffset(LogReader.Isolation.READ_UNCOMMITTED);
+    }
+
+    /** The offset up to which records can be read without waiting. */
+    public long stableOffset() {
+        return log.endOffset(LogReader.Isolation.READ_COMMITTED);
+    }
+
+    /** Returns the next record before an offset, or null. It waits for open transactions before that offset. */
+    public Record next(long end, Cancellation cancellation) {
+        while (position < end) {
+            if (head == null && records.hasNext()) {
+                head = records.next();
+            }
+            if (head == null) {
+                position = Math.max(position, sliceEnd);
+                cancellation.check();
+                if (position < end && await(WAIT)) {
+                    read();
+                }
+            } else if (head.offset() >= end) {
+                return null;
+            } else {
+                Record record = head;
+                head = null;
+                if (record.offset() >= position) {
+                    position = record.offset() + 1;
+                    return record;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether there is something to read. */
+    public boolean await(Duration timeout) {
+        try {
+            return log.awaitBeyond(position, LogReader.Isolation.READ_COMMITTED, timeout);
+        } catch (InterruptedException e) {
+            throw Node.interrupted(e);
+        }
+    }
+
+    private void read() {
+        try {
+            LogSlice slice = log.read(position, SLICE_BYTES, LogReader.Isolation.READ_COMMITTED);
+            records = new CommittedRecords(slice);
+            sliceEnd = slice.nextOffset();
+        } catch (OffsetOutOfRangeException e) {
+            if (log.startOffset() <= position) {
+                throw new SqlException(SqlState.IO_ERROR, "the topic was truncated or deleted while it was read", e);
+            }
+            position = log.startOffset();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.millrace.sql.platform;
+
+import io.millrace.api.broker.Access;
+import io.millrace.api.broker.Broker;
+import io.millrace.api.broker.Identity;
+import io.millrace.api.schema.SchemaRegistry;
+import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The ACLs of one caller. Thread-safe.
+ *
+ * @param identity null on a node that is not secured
+ */
+public record Permissions(Node node, Identity identity) {
+
+    public enum Action {
+        DESCRIBE,
+        READ,
+        WRITE,
+        CREATE,
+        DELETE
+    }
+
+    public boolean allows(Action action, String topic) {
+        return allows(new Access.Wish(action.name(), "TOPIC", topic))
+                || (action == Action.CREATE && allows(Access.Wish.ofCluster("CREATE")));
+    }
+
+    private boolean allows(Access.Wish wish) {
+        if (identity == null) {
+            return true;
+        }
+        Optional<Access> access = node.find(Access.class);
+        // A node without a broker has no ACLs. A broker that is stopping has, but cannot be asked.
+        return access.isPresent()
+                ? !access.get().isClosed() || access.get().allows(identity.principal(), identity.host(), wish, "SQL")
+                : node.require(Broker.class).isForeign();
+    }
+
+    public void require(Action action, String topic) {
+        if (!allows(action, topic)) {
+            throw denied(action.name().charAt(0) + action.name().substring(1).toLowerCase(Locale.ROOT) + " on topic "
+                    + topic);
+        }
+    }
+
+    /** A connector reaches other servers and the node's files, so it takes the same permission as over REST. */
+    public void requireConnectors() {
+        if (!allows(Access.Wish.ofCluster("ALTER_CONFIGS"))) {
+            throw denied("AlterConfigs on the cluster, to manage connectors");
+        }
+    }
+
+    public boolean seesConnectors() {
+        return allows(Access.Wish.ofCluster("DESCRIBE_CONFIGS"));
+    }
+
+    private SqlException denied(String permission) {
+        return SqlState.INSUFFICIENT_PRIVILEGE.error(
+                "permission denied: " + identity.principal() + " needs " + permission);
+    }
+
+    /** Returns a reader for the schemas that the caller may see. */
+    public RegistryJson registry() {
+        Identity caller = identity != null ? identity : new Identity(Node.PRINCIPAL, "");
+        return new RegistryJson(id -> node.find(SchemaRegistry.class).flatMap(registry -> registry.byId(caller, id)));
+    }
+}

@@ -1,0 +1,143 @@
+package io.millrace.sql.platform;
+
+import io.millrace.api.log.LogReader;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Creates, deletes and inspects topics and consumer groups with the platform's rights. Thread-safe. */
+public record Topics(Node node) {
+
+    private static final int MAX_NAME_LENGTH = 249;
+    private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9._-]+");
+    private static final Pattern TO_ESCAPE = Pattern.compile("[^A-Za-z0-9_-]|_(?=u[0-9a-f]{4})");
+
+    /** A row stays until it is deleted. */
+    public static final Map<String, String> RETAINED =
+            Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
+
+    /** A query reads the whole log, so segments are small. A reader that misses a tombstone keeps the row, so those stay long. */
+    public static final Map<String, String> COMPACTED = Map.of(
+            "cleanup.policy",
+            "compact",
+            "segment.bytes",
+            Integer.toString(8 << 20),
+            "delete.retention.ms",
+            Long.toString(Duration.ofDays(7).toMillis()));
+
+    /** Returns the topic of a relation. It is also the resource name in the relation's ACLs. */
+    public static String of(RelationName relation) {
+        String name = relation.toString();
+        return LEGAL.matcher(name).matches() ? name : escape(name);
+    }
+
+    /** Escapes as the CDC connector does with {@code topic.name.escape}. */
+    public static String escape(String name) {
+        return TO_ESCAPE
+                .matcher(name)
+                .replaceAll(found -> found.group()
+                        .chars()
+                        .mapToObj(unit -> "_u" + HexFormat.of().toHexDigits((char) unit))
+                        .collect(Collectors.joining()));
+    }
+
+    public static String checked(String topic) {
+        if (!LEGAL.matcher(topic).matches()
+                || topic.length() > MAX_NAME_LENGTH
+                || topic.equals(".")
+                || topic.equals("..")) {
+            throw SqlState.INVALID_NAME.error("\"" + topic + "\" is not a valid topic name");
+        }
+        return topic;
+    }
+
+    public boolean exists(String topic) {
+        return node.logs().partitions(topic).isPresent();
+    }
+
+    public int partitions(String topic) {
+        return node.logs().partitions(topic).orElseThrow(() -> missing(topic));
+    }
+
+    public LogReader reader(String topic, int partition) {
+        return node.logs().reader(topic, partition).orElseThrow(() -> missing(topic));
+    }
+
+    static SqlException missing(String topic) {
+        return SqlState.UNDEFINED_TABLE.error("topic \"" + topic + "\" does not exist");
+    }
+
+    /** Returns the id of the new topic, or empty if it exists already. */
+    public Optional<String> create(String topic, int partitions, Map<String, String> config) {
+        boolean created = true;
+        try {
+            Node.await(node.admin()
+                    .createTopics(
+                            List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(config)))
+                    .all());
+        } catch (TopicExistsException _) {
+            created = false;
+        }
+        if (!Node.eventually(() -> exists(topic) && id(topic).isPresent())) {
+            throw SqlState.IO_ERROR.error("topic " + topic + " was created, but this node does not see it");
+        }
+        return created ? id(topic) : Optional.empty();
+    }
+
+    public Optional<String> id(String topic) {
+        return node.logs().topicId(topic);
+    }
+
+    public void delete(Collection<String> topics) {
+        for (Future<Void> deletion :
+                node.admin().deleteTopics(topics).topicNameValues().values()) {
+            try {
+                Node.await(deletion);
+            } catch (UnknownTopicOrPartitionException _) {
+                continue;
+            }
+        }
+        Node.eventually(() -> topics.stream().noneMatch(this::exists));
+    }
+
+    /** A group that cannot be deleted holds only offsets, which expire. */
+    public boolean deleteGroup(String group) {
+        try {
+            Node.await(node.admin().deleteConsumerGroups(List.of(group)).all());
+            return true;
+        } catch (GroupIdNotFoundException | GroupNotEmptyException _) {
+            return false;
+        }
+    }
+
+    public Map<TopicPartition, OffsetAndMetadata> committed(String group) {
+        return Node.await(node.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+    }
+
+    /** Returns the first offset with at least this timestamp; empty if there is none. */
+    public OptionalLong offsetAt(TopicPartition partition, long millis) {
+        long offset = Node.await(node.admin()
+                        .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(millis)))
+                        .partitionResult(partition))
+                .offset();
+        return offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset);
+    }
+}

@@ -1,0 +1,125 @@
+package io.millrace.sql.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
+import java.net.URLDecoder;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A PostgreSQL database and how to log in.
+ *
+ * @param jdbcUrl without the user and the password
+ */
+public record Database(String jdbcUrl, String user, String password) {
+
+    private static final Pattern URL =
+            Pattern.compile("postgres(?:ql)?://(?:([^:@/?#]*)(?::([^@/?#]*))?@)?([^/?#@,]+/[^/?#@]+)(?:\\?([^#]*))?");
+
+    /** @throws SqlException that does not repeat the URL, which holds a password */
+    public static Database parse(String url) {
+        Matcher parts = URL.matcher(url);
+        if (!url.startsWith("postgres")) {
+            throw SqlException.unsupported("a URL that does not start with postgresql://");
+        }
+        if (!parts.matches() || parts.group(1) == null || url.contains("${")) {
+            throw invalid();
+        }
+        String query = parts.group(4) == null ? "" : parts.group(4);
+        if (query.toLowerCase(Locale.ROOT).matches("(.*&)?(user|password)=.*")) {
+            throw invalid();
+        }
+        try {
+            Database database = new Database(
+                    "jdbc:postgresql://" + parts.group(3) + (query.isEmpty() ? "" : "?" + query),
+                    decode(parts.group(1)),
+                    parts.group(2) == null ? "" : decode(parts.group(2)));
+            if ((database.user + database.password).contains("${")) {
+                throw SqlException.unsupported("a user name or password that contains ${");
+            }
+            return database;
+        } catch (IllegalArgumentException _) {
+            throw invalid();
+        }
+    }
+
+    private static String decode(String text) {
+        return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+    }
+
+    private static SqlException invalid() {
+        return SqlState.INVALID_PARAMETER_VALUE.error(
+                "the URL needs a user, a host and a database, and takes no variables; in the password, write %40 for"
+                        + " @, %2F for /, %3F for ?, %23 for # and %25 for %");
+    }
+
+    /** What runs on a connection. */
+    interface Work<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    <T> T use(Work<T> work) {
+        Properties settings = new Properties();
+        settings.putAll(Map.of(
+                "user",
+                user,
+                "password",
+                password,
+                "connectTimeout",
+                "10",
+                "socketTimeout",
+                "60",
+                "ApplicationName",
+                "Millrace SQL"));
+        try (Connection connection = new org.postgresql.Driver().connect(jdbcUrl, settings)) {
+            if (connection == null) {
+                throw invalid();
+            }
+            return work.run(connection);
+        } catch (SQLException e) {
+            SqlState state = Stream.of(SqlState.INSUFFICIENT_PRIVILEGE, SqlState.INVALID_SCHEMA_NAME)
+                    .filter(known -> known.code().equals(e.getSQLState()))
+                    .findFirst()
+                    .orElse(SqlState.CONNECTION_FAILURE);
+            throw new SqlException(state, "database " + this + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the rows of a query as text. */
+    static List<List<String>> query(Connection connection, String sql, String... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            List<List<String>> rows = new ArrayList<>();
+            try (ResultSet result = statement.executeQuery()) {
+                while (result.next()) {
+                    List<String> row = new ArrayList<>();
+                    for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                        row.add(result.getString(i));
+                    }
+                    rows.add(row);
+                }
+            }
+            return rows;
+        }
+    }
+
+    /** The host, port and name. */
+    @Override
+    public String toString() {
+        return jdbcUrl.replaceFirst("^jdbc:postgresql://([^?]*).*", "$1");
+    }
+}

@@ -1,0 +1,130 @@
+package io.millrace.sql.postgres;
+
+import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlState;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The table that a sink writes, and the JDBC connector that fills it. */
+public record SinkDatabase(Database database, String schema, String table) {
+
+    private static final String COLUMNS = """
+        SELECT attname, coalesce(attnum = ANY (conkey), false)
+        FROM pg_attribute LEFT JOIN pg_constraint ON conrelid = attrelid AND contype = 'p'
+        WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped\
+        """;
+
+    /** @param name may have a schema */
+    public static SinkDatabase of(Database database, String name) {
+        int dot = name.indexOf('.');
+        if (name.contains("${") || name.indexOf('.', dot + 1) >= 0) {
+            throw SqlState.INVALID_NAME.error("\"" + name + "\" cannot be the table of a sink");
+        }
+        return new SinkDatabase(
+                database, dot < 0 ? RelationName.DEFAULT_SCHEMA : name.substring(0, dot), name.substring(dot + 1));
+    }
+
+    private String quoted() {
+        return Identifiers.quote(schema) + "." + Identifiers.quote(table);
+    }
+
+    /** Returns the format that the table needs, if it exists, and otherwise the planned one. */
+    public RowFormat fit(RowFormat planned, Consumer<String> notices) {
+        return database.use(connection -> {
+            List<List<String>> existing = Database.query(connection, COLUMNS, quoted());
+            if (existing.isEmpty()) {
+                return planned;
+            }
+            Set<String> names = existing.stream().map(List::getFirst).collect(Collectors.toSet());
+            Set<String> key = existing.stream()
+                    .filter(column -> column.get(1).equals("t"))
+                    .map(List::getFirst)
+                    .collect(Collectors.toSet());
+            for (Column column : planned.columns()) {
+                if (!names.contains(column.name())) {
+                    throw SqlState.UNDEFINED_COLUMN.error("table " + quoted() + " of database " + database
+                            + " has no column \"" + column.name() + "\"");
+                }
+            }
+            boolean surrogate = key.equals(Set.of(RowFormat.ROW_ID));
+            RowFormat format = new RowFormat(
+                    planned.topic(), planned.columns(), planned.key(), planned.appendOnly(), surrogate, true);
+            if (format.isKeyed() && !key.equals(Set.copyOf(keyNames(format)))) {
+                throw SqlState.INVALID_TABLE_DEFINITION.error(
+                        "table " + quoted() + " of database " + database + " needs the primary key ("
+                                + String.join(", ", keyNames(planned)) + "); or drop it, and the sink creates it");
+            }
+            if (!Database.query(connection, "SELECT 1 FROM " + quoted() + " LIMIT 1")
+                    .isEmpty()) {
+                notices.accept("table " + quoted() + " is not empty; its rows stay unless the sink replaces them");
+            }
+            return format;
+        });
+    }
+
+    private static List<String> keyNames(RowFormat format) {
+        return format.isKeyedByColumns() ? Exprs.map(format.keyColumns(), Column::name) : List.of(RowFormat.ROW_ID);
+    }
+
+    public void createTable(RowFormat format) {
+        List<String> parts = Exprs.map(
+                format.columns(),
+                column -> Identifiers.quote(column.name()) + " " + column.type().sqlName());
+        if (format.isKeyed() && !format.isKeyedByColumns()) {
+            parts.add(RowFormat.ROW_ID + " text");
+        }
+        if (format.isKeyed()) {
+            parts.add("PRIMARY KEY (" + String.join(", ", Exprs.map(keyNames(format), Identifiers::quote)) + ")");
+        }
+        database.use(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                // IF NOT EXISTS would need the privilege to create tables even if it exists.
+                return Database.query(connection, COLUMNS, quoted()).isEmpty()
+                        && statement.execute("CREATE TABLE " + quoted() + " (" + String.join(", ", parts) + ")");
+            }
+        });
+    }
+
+    public Map<String, String> connectorConfig(RowFormat format) {
+        Map<String, String> config = jsonConverters();
+        config.putAll(Map.of(
+                "connector.class",
+                "io.millrace.jdbc.JdbcSinkConnector",
+                "topics",
+                format.topic(),
+                "connection.url",
+                database.jdbcUrl(),
+                "connection.user",
+                database.user(),
+                "table.name.format",
+                schema + "." + table,
+                "consumer.override.isolation.level",
+                "read_committed"));
+        if (!database.password().isEmpty()) {
+            config.put("connection.password", database.password());
+        }
+        config.putAll(
+                format.isKeyed()
+                        ? Map.of("insert.mode", "upsert", "pk.mode", "record_key", "delete.enabled", "true")
+                        : Map.of("delivery", "exactly-once"));
+        return config;
+    }
+
+    static Map<String, String> jsonConverters() {
+        Map<String, String> config = new HashMap<>();
+        for (String part : List.of("key", "value")) {
+            config.put(part + ".converter", "org.apache.kafka.connect.json.JsonConverter");
+            config.put(part + ".converter.schemas.enable", "false");
+        }
+        return config;
+    }
+}

@@ -1,0 +1,330 @@
+package io.millrace.sql.job;
+
+import io.millrace.api.broker.Identity;
+import io.millrace.sql.catalog.Backend;
+import io.millrace.sql.catalog.Caller;
+import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.catalog.Command;
+import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.catalog.Result;
+import io.millrace.sql.catalog.ScanBound;
+import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.dataflow.DataflowPlanner;
+import io.millrace.sql.format.RecordDecoder;
+import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.operator.Context;
+import io.millrace.sql.operator.Problems;
+import io.millrace.sql.operator.SourceOperator;
+import io.millrace.sql.session.Session;
+import io.millrace.sql.session.SqlLimits;
+import io.millrace.sql.state.State;
+import io.millrace.sql.state.StateSpace;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.TextFormat;
+import io.millrace.streams.flow.Chunk;
+import io.millrace.streams.flow.InputPartition;
+import io.millrace.streams.flow.Layout;
+import io.millrace.streams.flow.Output;
+import io.millrace.streams.flow.Task;
+import io.millrace.streams.flow.Tasks;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * Runs the production tasks of views over topics in memory. A seeded scheduler decides which task reads how much, when it
+ * commits, and when it is killed and restored from its changelog.
+ */
+final class SimulatedCluster implements Backend, Host, AutoCloseable {
+
+    private final Random random;
+    private final StateSpace space;
+    private final Map<String, List<List<SimpleRecord>>> topics = new HashMap<>();
+    private final Map<RelationName, CatalogEntry.Member> relations = new HashMap<>();
+    private final Map<String, Dataflow> dataflows = new HashMap<>();
+    private final List<Slot> slots = new ArrayList<>();
+    private final Session session = new Session(this, new Caller(null, ""), SqlLimits.DEFAULT);
+    private long now;
+    int kills;
+
+    /** A task, with what survives its death. */
+    private final class Slot {
+        final String view;
+        final Function<Output, Task> factory;
+        final Map<String, Long> offsets = new HashMap<>();
+        final Map<String, Integer> delivered = new HashMap<>();
+        final List<Runnable> transaction = new ArrayList<>();
+        Task task;
+        boolean dirty;
+
+        Slot(String view, Function<Output, Task> factory) {
+            this.view = view;
+            this.factory = factory;
+            start();
+        }
+
+        void start() {
+            transaction.clear();
+            task = factory.apply((topic, partition, key, value, _, _) ->
+                    transaction.add(() -> append(topic, partition, key, value)));
+            task.prepare(_ -> Optional.empty());
+            task.changelogs()
+                    .forEach(changelog -> records(changelog, task.partition(), 0, Integer.MAX_VALUE)
+                            .forEach(record -> task.restore(changelog, record)));
+            task.begin(Map.of());
+            for (InputPartition input : task.inputs()) {
+                long offset = offsets.getOrDefault(input.topic(), 0L);
+                delivered.put(input.topic(), (int) offset);
+                input.start(offset, () -> delivered.get(input.topic()) == end(input), () -> end(input), () -> true);
+            }
+        }
+
+        int end(InputPartition input) {
+            return topics.get(input.topic()).get(input.partition()).size();
+        }
+
+        void work(int records) {
+            for (InputPartition input : task.inputs()) {
+                int from = delivered.get(input.topic());
+                int to = Math.min(end(input), from + records);
+                if (to > from) {
+                    input.add(new Chunk(
+                            records(input.topic(), input.partition(), from, to).iterator(), to));
+                    delivered.put(input.topic(), to);
+                }
+            }
+            dirty |= task.tick(now);
+            dirty |= task.process(records) > 0;
+        }
+
+        void commit() {
+            task.flush();
+            transaction.forEach(Runnable::run);
+            transaction.clear();
+            task.inputs().forEach(input -> offsets.put(input.topic(), input.position()));
+            task.committed();
+            dirty = false;
+        }
+
+        boolean isAtRest() {
+            dirty |= task.tick(now);
+            return !dirty && task.inputs().stream().allMatch(input -> input.position() == end(input));
+        }
+    }
+
+    SimulatedCluster(Random random, StateSpace space) {
+        this.random = random;
+        this.space = space;
+    }
+
+    void declare(String name, TopicFormat format, List<Column> columns, int partitions) {
+        createTopic(format.topic(), partitions);
+        relations.put(
+                RelationName.of(name),
+                new CatalogEntry.Member(
+                        new Relation(RelationName.of(name), Relation.Kind.SOURCE, columns, format.keyNames(), null),
+                        format));
+    }
+
+    private void createTopic(String topic, int partitions) {
+        topics.computeIfAbsent(
+                topic,
+                _ -> Stream.<List<SimpleRecord>>generate(ArrayList::new)
+                        .limit(partitions)
+                        .toList());
+    }
+
+    int partitions(String topic) {
+        return topics.get(topic).size();
+    }
+
+    void append(String topic, int partition, byte[] key, byte[] value) {
+        topics.get(topic)
+                .get(partition == Output.BY_KEY ? Math.floorMod(Arrays.hashCode(key), partitions(topic)) : partition)
+                .add(new SimpleRecord(0, key, value));
+    }
+
+    private Iterable<Record> records(String topic, int partition, int from, int to) {
+        List<SimpleRecord> log = topics.get(topic).get(partition);
+        return MemoryRecords.withRecords(
+                        from,
+                        org.apache.kafka.common.compress.Compression.NONE,
+                        log.subList(from, Math.min(to, log.size())).toArray(SimpleRecord[]::new))
+                .records();
+    }
+
+    void execute(String sql) {
+        session.execute(sql).toList();
+    }
+
+    /** Runs until no task has anything left to read or commit. */
+    void settle(double killRate) {
+        List<Slot> busy = new ArrayList<>(slots);
+        while (!busy.isEmpty()) {
+            Collections.shuffle(busy, random);
+            for (Slot slot : busy.subList(0, 1 + random.nextInt(busy.size()))) {
+                slot.work(1 + random.nextInt(40));
+                if (random.nextDouble() < killRate) {
+                    if (random.nextBoolean()) {
+                        slot.task.flush();
+                    }
+                    slot.task.close();
+                    slot.start();
+                    kills++;
+                } else if (random.nextBoolean()) {
+                    slot.commit();
+                }
+            }
+            busy = new ArrayList<>(
+                    slots.stream().filter(slot -> !slot.isAtRest()).toList());
+        }
+    }
+
+    void advanceClock(long millis) {
+        now += millis;
+    }
+
+    /** Reads a view from its topic, as a query does. */
+    List<String> rows(String view) {
+        CatalogEntry.Member member = relations.get(RelationName.of(view));
+        List<Column> columns = member.relation().columns();
+        List<Object[]> rows = new ArrayList<>();
+        try (State state = new State(new StateSpace(Path.of("target", "unused"), Long.MAX_VALUE), null)) {
+            Context context = new Context(state);
+            for (int partition = 0; partition < partitions(view); partition++) {
+                boolean appendOnly = member.format().isAppendOnly();
+                SourceOperator source = new SourceOperator(
+                        partition,
+                        new RecordDecoder(member.format(), columns, partition, registry(null)),
+                        appendOnly,
+                        context,
+                        appendOnly ? (row, _) -> rows.add(row) : (_, _) -> {});
+                records(view, partition, 0, Integer.MAX_VALUE).forEach(source::read);
+                rows.addAll(Result.rows(columns, source.rows()).toList());
+            }
+            context.requireNoBadRows();
+        }
+        return rows.stream()
+                .map(row -> IntStream.range(0, row.length)
+                        .mapToObj(i -> row[i] == null
+                                ? "null"
+                                : TextFormat.format(columns.get(i).type(), row[i], ZoneOffset.UTC))
+                        .collect(Collectors.joining("|")))
+                .sorted()
+                .toList();
+    }
+
+    Problems problems(String view) {
+        return tasks(view)
+                .map(task -> Problems.decode(task.inputs().getFirst().metadata()))
+                .reduce(Problems.NONE, Problems::plus);
+    }
+
+    long stateEntries(String view) {
+        return tasks(view).mapToLong(Task::stateEntries).sum();
+    }
+
+    private Stream<Task> tasks(String view) {
+        return slots.stream().filter(slot -> slot.view.equals(view)).map(slot -> slot.task);
+    }
+
+    Dataflow dataflow(String view) {
+        return dataflows.get(view);
+    }
+
+    @Override
+    public Result execute(Command command, Execution execution) {
+        Command.CreateMaterializedView create = (Command.CreateMaterializedView) command;
+        int partitions = Integer.parseInt(create.options().getOrDefault("partitions", "0"));
+        start(DataflowPlanner.plan(
+                create.plan(),
+                name -> new DataflowPlanner.Input(
+                        relations.get(name).format(),
+                        relations.get(name).relation().columns(),
+                        partitions(relations.get(name).format().topic())),
+                new DataflowPlanner.Target(create.name().name(), create.columns(), false, partitions),
+                create.emitOnWindowClose()));
+        return Result.done("CREATE MATERIALIZED VIEW");
+    }
+
+    /** The tasks get the plan in its stored form. */
+    void start(Dataflow dataflow) {
+        RowFormat output = dataflow.output();
+        String view = output.topic();
+        dataflows.put(view, dataflow);
+        declare(
+                view,
+                TopicFormat.own(view, output.appendOnly(), output.keyColumns(), null),
+                output.columns(),
+                dataflow.partitions());
+        ViewFlow flow =
+                new ViewFlow(ViewJob.of("job-" + view, new ViewJob("", dataflow, null, 1, 1000).config()), this);
+        Layout layout = flow.layout(this::partitions);
+        layout.topics().forEach(topic -> createTopic(topic.name(), topic.partitions()));
+        Tasks tasks = flow.begin(this::partitions);
+        IntStream.range(0, layout.tasks().size())
+                .forEach(stage -> IntStream.range(0, layout.tasks().get(stage))
+                        .forEach(partition ->
+                                slots.add(new Slot(view, out -> tasks.make(stage, partition, this::partitions, out)))));
+    }
+
+    @Override
+    public Optional<Relation> find(RelationName name) {
+        return Optional.ofNullable(relations.get(name)).map(CatalogEntry.Member::relation);
+    }
+
+    @Override
+    public List<Relation> relations() {
+        return relations.values().stream().map(CatalogEntry.Member::relation).toList();
+    }
+
+    @Override
+    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation) {
+        throw new UnsupportedOperationException("only views are simulated");
+    }
+
+    @Override
+    public List<Column> describe(Command command) {
+        return List.of();
+    }
+
+    @Override
+    public StateSpace space() {
+        return space;
+    }
+
+    @Override
+    public RegistryJson registry(Identity principal) {
+        return new RegistryJson(_ -> Optional.empty());
+    }
+
+    @Override
+    public Optional<String> denial(ViewJob job) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        slots.forEach(slot -> slot.task.close());
+    }
+}
