@@ -170,6 +170,10 @@ public final class Demo implements Callable<Integer> {
             }
             boolean screen = seconds == 0 && System.console() != null && System.console().isTerminal();
             LiveView view = new LiveView(out, screen, database, writer, rest);
+            // On a user's server, the statements would leave a replication slot that the demo does not remove.
+            if (users == null) {
+                view.show(database.pipelineAsSql(WINDOW_SECONDS));
+            }
             watch(view, rest);
             writer.stop();
             if (writer.failure() != null) {

@@ -29,6 +29,7 @@ final class LiveView {
     private long lastCounted;
     private long lastNanos = startNanos;
     private int ticks;
+    private String footer = "";
 
     LiveView(PrintStream out, boolean screen, ShopDatabase database, OrderWriter writer, PlatformRest rest) {
         this.out = out;
@@ -36,6 +37,14 @@ final class LiveView {
         this.database = database;
         this.writer = writer;
         this.rest = rest;
+    }
+
+    /** Prints a text once, or keeps it at the bottom of the screen. */
+    void show(String text) {
+        footer = "\n" + text;
+        if (!screen) {
+            out.println(footer);
+        }
     }
 
     /** Call about once a second; swaps and a slow database may make it longer. */
@@ -94,7 +103,7 @@ final class LiveView {
             return;
         }
         String head = "  Millrace demo   " + elapsed() + "   press Ctrl-C to stop\n";
-        out.print("\u001b[H\u001b[2J" + head + text);
+        out.print("\u001b[H\u001b[2J" + head + text + footer);
         out.flush();
     }
 

@@ -185,6 +185,22 @@ record ShopDatabase(String url, String user, String password) {
         }
     }
 
+    /** The demo's pipeline as statements that a user can run beside it. They do not show the password. */
+    String pipelineAsSql(int windowSeconds) {
+        String address = url.substring("jdbc:".length()).replace("//", "//" + encoded(user) + (password.isEmpty() ? "" : ":PASSWORD") + "@");
+        return """
+                  The same pipeline in SQL; paste it into 'millrace sql' in a second terminal:
+
+                    CREATE SOURCE store FROM '%1$s' WITH (tables = 'orders, customers');
+                    CREATE MATERIALIZED VIEW totals AS
+                      SELECT o.window_start, c.id, c.name, count(*) AS orders, sum(o.amount_cents) AS amount_cents
+                      FROM tumble(store.orders, placed_at, INTERVAL '%2$d seconds') o
+                      JOIN store.customers c ON c.id = o.customer_id GROUP BY 1, 2, 3;
+                    CREATE SINK report FROM totals INTO '%1$s';
+                    SUBSCRIBE totals;
+                """.formatted(address, windowSeconds);
+    }
+
     /** The file that the demo's connector configurations refer to. */
     Properties properties() {
         Properties properties = new Properties();

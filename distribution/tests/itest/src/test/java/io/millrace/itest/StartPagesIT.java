@@ -103,6 +103,7 @@ class StartPagesIT {
                     "README.md",
                     directory.resolve("clone"),
                     Map.of(
+                            "CREATE SOURCE shop", "# SqlIT",
                             "./millrace demo ", "# DemoIT",
                             "./millrace consume order-stats", "# DemoIT, while the demo runs"));
             reader.assertAllExamplesPassed();
