@@ -1,5 +1,7 @@
 package io.millrace.broker.balance;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -13,7 +15,8 @@ public record DiskUsage(long totalBytes, long freeBytes, Map<TopicPartition, Lon
     private static final long MAX_RESERVE_BYTES = 5L << 30;
 
     public DiskUsage {
-        logBytes = Map.copyOf(logBytes);
+        // Map.copyOf takes quadratic time here, because the hash codes of partitions lie close together.
+        logBytes = Collections.unmodifiableMap(new HashMap<>(logBytes));
     }
 
     /** Returns the space that moves may fill. The rest is left for the records that producers write meanwhile. */

@@ -1,5 +1,7 @@
 package io.millrace.broker.control;
 
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -19,7 +21,8 @@ public record StorageReport(Set<Uuid> incarnations, Set<TopicPartition> present,
 
     public StorageReport {
         incarnations = Set.copyOf(incarnations);
-        present = Set.copyOf(present);
-        lost = Set.copyOf(lost);
+        // Set.copyOf takes quadratic time here, because the hash codes of partitions lie close together.
+        present = Collections.unmodifiableSet(new HashSet<>(present));
+        lost = Collections.unmodifiableSet(new HashSet<>(lost));
     }
 }

@@ -334,10 +334,10 @@ final class ReplicaSender {
     }
 
     private void close() {
-        Set<PartitionId> followed;
+        List<PartitionId> followed;
         synchronized (this) {
             closed = true;
-            followed = Set.copyOf(cursors.keySet());
+            followed = List.copyOf(cursors.keySet());
             notifyAll();
         }
         followed.stream()
