@@ -141,7 +141,7 @@ public final class Balancer {
             PartitionState next = Reassignment.begin(image, partition.topic, partition.index, target);
             if (partition.reason == null) {
                 next = PreferredLeaders.elected(image, next).orElse(next);
-            } else {
+            } else if (partition.isIdle) {
                 records.add(new ReplicaMove(partition.topic.id(), partition.index, partition.reason).started());
             }
             assignments.add(new MetadataRecord.PartitionSet(partition.topic.id(), partition.index, next));

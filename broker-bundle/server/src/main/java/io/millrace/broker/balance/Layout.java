@@ -61,6 +61,8 @@ final class Layout {
         long bytes;
         /** Whether it has a leader and is not being reassigned. */
         boolean isIdle;
+        /** The new replicas of a reassignment that has a leader and that the balancer did not start. */
+        List<Integer> addedByOthers = List.of();
         /** Whether balancing may change it: it is idle, fully in sync, not pinned, and unchanged in this round. */
         boolean isMovable;
         /** Why a replica moves in this round; null if none does. */
@@ -155,6 +157,11 @@ final class Layout {
             TopicPartition name = new TopicPartition(topic.name(), index);
             partition.bytes = DiskUsage.logBytes(disks, state.leader(), name);
             partition.isIdle = state.hasLeader() && !Reassignment.isInProgress(state);
+            if (state.hasLeader()
+                    && !partition.isIdle
+                    && ReplicaMove.of(image, topic.id(), index).isEmpty()) {
+                partition.addedByOthers = state.adding();
+            }
             partition.isMovable = partition.isIdle
                     && !pinned.get(index)
                     && state.isr().size() == state.replicas().size();

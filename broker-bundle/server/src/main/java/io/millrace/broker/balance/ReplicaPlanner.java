@@ -37,10 +37,10 @@ final class ReplicaPlanner {
         this.layout = layout;
     }
 
-    /** Moves all replicas off a node, including pinned ones. */
+    /** Moves all replicas off a node, including pinned ones. A reassignment to that node gets another target. */
     void evacuate(Node node, Reason reason) {
         for (Partition partition : node.partitions) {
-            if (partition.isIdle) {
+            if (partition.isIdle || partition.addedByOthers.contains(node.id)) {
                 bestTarget(partition, node)
                         .filter(target -> !target.isSaturated())
                         .ifPresent(target -> layout.move(partition, node, target, reason));

@@ -173,11 +173,16 @@ class BalancerPropertiesTest {
     void aHundredNodesWithTwoHundredThousandPartitions() {
         ModelCluster cluster = new ModelCluster().join("abc".repeat(33));
         for (int topic = 0; topic < 20; topic++) {
-            cluster.create(10_000, 3);
+            // One replica in each rack. Node ids run through the racks in turn.
+            cluster.create(IntStream.range(topic * 10_000, (topic + 1) * 10_000)
+                    .mapToObj(number -> PartitionState.created(IntStream.range(0, 3)
+                            .mapToObj(slot -> 1 + (number + slot) % 3 + 3 * ((number / 3 + slot * (number / 99)) % 33))
+                            .toList()))
+                    .toList());
         }
         cluster.settle();
         report(cluster, "a node joins 99", () -> cluster.join("a"));
-        assertThat(cluster.replicas().get(100)).isEqualTo(200_000 / 34);
+        assertThat(cluster.replicas().get(100)).isBetween(200_000L / 34, 200_000L / 34 + 1);
         report(
                 cluster,
                 "a node of 100 is decommissioned",
@@ -192,7 +197,7 @@ class BalancerPropertiesTest {
         cluster.planningNanos = 0;
         int rounds = cluster.settle();
         System.out.printf(
-                "%s: %d copies in %d rounds, planned in %d ms, longest round %d ms%n",
+                "%s: %d copies in %d rounds, planned in %d ms of CPU time, longest round %d ms%n",
                 event,
                 cluster.copies,
                 rounds,

@@ -90,6 +90,17 @@ class BalancerTest {
     }
 
     @Test
+    void anOperatorsReassignmentToADeadNodeGetsAnotherTarget() {
+        cluster.join("----").create(List.of(PartitionState.created(List.of(1))));
+        cluster.commit(List.of(new MetadataRecord.PartitionSet(
+                cluster.topic(0).id(), 0, Reassignment.begin(cluster.image, cluster.topic(0), 0, List.of(1, 2, 3)))));
+        cluster.stop(3);
+        cluster.declareDead(3);
+        cluster.settle();
+        assertThat(cluster.states().getFirst().isr()).containsExactly(1, 2, 4);
+    }
+
+    @Test
     void aDecommissionIsRefusedIfItWouldLowerAReplicationFactorOrFillTheDisks() {
         cluster.join("----").create(4, 3);
         cluster.sizes.put(new TopicPartition("topic-0", 0), 100L << 30);

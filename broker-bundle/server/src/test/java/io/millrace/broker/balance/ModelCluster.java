@@ -16,6 +16,7 @@ import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.PinnedPartitions;
 import io.millrace.broker.metadata.Placement;
 import io.millrace.broker.metadata.TopicImage;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,12 +113,12 @@ final class ModelCluster {
 
     Map<Integer, DiskUsage> disks() {
         Map<Integer, DiskUsage> disks = new HashMap<>();
-        Map<TopicPartition, Long> logs = Map.copyOf(sizes);
+
         if (!sizes.isEmpty()) {
             image.nodes()
                     .live()
                     .forEach(node ->
-                            disks.put(node, new DiskUsage(1L << 50, freeBytes.getOrDefault(node, 1L << 50), logs)));
+                            disks.put(node, new DiskUsage(1L << 50, freeBytes.getOrDefault(node, 1L << 50), sizes)));
         }
         return disks;
     }
@@ -125,9 +126,9 @@ final class ModelCluster {
     /** Runs one round of the balancer, and returns whether it changed anything. */
     boolean plan() {
         Map<Integer, DiskUsage> disks = disks();
-        long start = System.nanoTime();
+        long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         List<MetadataRecord> records = Balancer.next(image, conditions, disks);
-        long nanos = System.nanoTime() - start;
+        long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
         planningNanos += nanos;
         longestRoundNanos = Math.max(longestRoundNanos, nanos);
         for (MetadataRecord record : records) {
