@@ -62,6 +62,7 @@
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
+                    <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-integration-tests</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>

@@ -60,14 +60,14 @@ final class DescribeGroups implements Handler {
                     : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("Group " + id
                             + (isOfAnotherType ? " is not a classic group." : " not found."));
         }
-        boolean settled = group.state() == GroupState.STABLE || group.state() == GroupState.COMPLETING;
+        boolean settled = group.state() == GroupState.STABLE;
         described.setGroupState(group.state().toString()).setProtocolType(group.generation().protocolType() == null ? "" : group.generation().protocolType())
                 .setProtocolData(settled && group.generation().protocol() != null ? group.generation().protocol() : "");
         for (Member member : group.members()) {
             described.members().add(new DescribedGroupMember().setMemberId(member.id()).setGroupInstanceId(member.identity().instanceId())
                     .setClientId(member.identity().clientId()).setClientHost(member.identity().clientHost())
                     .setMemberMetadata(settled ? member.metadata(group.generation().protocol()) : new byte[0])
-                    .setMemberAssignment(group.state() == GroupState.STABLE ? member.assignment() : new byte[0]));
+                    .setMemberAssignment(settled ? member.assignment() : new byte[0]));
         }
         for (Member member : group.localMembers()) {
             described.members().add(new DescribedGroupMember().setMemberId(member.id()).setClientId(member.identity().clientId())

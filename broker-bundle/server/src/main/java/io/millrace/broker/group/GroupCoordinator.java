@@ -49,6 +49,7 @@ public final class GroupCoordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinator.class);
     /** As for a client that connects from here. */
     private static final String HERE = "/127.0.0.1";
+    private static final short FIRST_COMMIT_WITH_MEMBER_EPOCH = 9;
 
     private final Partitions partitions;
     private final GroupEnvironment environment;
@@ -145,6 +146,9 @@ public final class GroupCoordinator implements AutoCloseable {
     /** Whether the committer may commit offsets of these partitions now, in a group of any type. */
     Errors admit(GroupShard state, String groupId, Membership.Committer committer, Call call, Supplier<List<TopicPartition>> committed, Journal journal) {
         boolean transactional = call.header().apiKey() == ApiKeys.TXN_OFFSET_COMMIT;
+        if (!transactional && call.version() >= FIRST_COMMIT_WITH_MEMBER_EPOCH && committer.generation() >= 0 && !state.exists(groupId)) {
+            return Errors.GROUP_ID_NOT_FOUND;
+        }
         ModernGroup modern = state.modernGroup(groupId);
         return modern == null ? state.membership().admit(groupId, committer, transactional, journal)
                 : modern.checkCommit(committer.memberId(), committer.instanceId(), committer.generation(), transactional, call.version(), committed.get(), this::topicId);
