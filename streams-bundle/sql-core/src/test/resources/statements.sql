@@ -91,3 +91,4 @@ with x as (select random() r) select a.r = b.r from x a, x b
 select r = r from (select random() r) x where r >= 0
 select (select (select p.id + q.id) from p q where q.id = 1) from p order by 1
 select now() = current_timestamp, current_date = now()::date, pg_typeof(localtimestamp)::text
+select || 'a'

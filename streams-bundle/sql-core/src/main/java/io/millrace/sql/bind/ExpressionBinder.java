@@ -106,7 +106,10 @@ final class ExpressionBinder {
             case Operation.IS_DISTINCT -> new PredicateBinder(this).compare(Expr.IS_DISTINCT, first, operands.get(1));
             case Operation.IN -> new PredicateBinder(this).in(first, operands.subList(1, operands.size()));
             case Operation.SUBSCRIPT, Operation.SLICE -> subscript(bind(first), operands.subList(1, operands.size()));
-            case "||" -> concat(bind(first), bind(operands.get(1)));
+            case "||" ->
+                operands.size() == 2
+                        ? concat(bind(first), bind(operands.get(1)))
+                        : binding.functions.call(operator, bindAll(operands));
             default ->
                 Expr.COMPARISONS.contains(operator)
                         ? new PredicateBinder(this).compare(operator, first, operands.get(1))

@@ -7,6 +7,7 @@ import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.SqlType.Kind;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -90,6 +91,9 @@ final class SystemFunctions {
                 "pg_get_statisticsobjdef_columns,pg_get_partkeydef(oid)")) {
             routines.strict(signature + " text", _ -> null);
         }
+        // The size of a topic is not known here. psql asks for it in its verbose listings.
+        routines.strict("pg_table_size(regclass) int8", _ -> null);
+        routines.unary("pg_size_pretty(int8) text", SystemFunctions::prettySize);
         routines.strict("pg_partition_ancestors(regclass) setof regclass", _ -> List.of());
         routines.unary(
                 "_pg_expandarray(int2[]) setof record",
@@ -97,6 +101,20 @@ final class SystemFunctions {
                         .mapToObj(i -> Arrays.asList(a.get(i), i + 1L))
                         .toList());
         routines.binary("record_field(record,int4) int4", (List<?> a, Long index) -> a.get(Math.clamp(index, 0, 1)));
+    }
+
+    private static String prettySize(Long bytes) {
+        if (bytes > -10_240 && bytes < 10_240) {
+            return bytes + " bytes";
+        }
+        // Counting in half units keeps one bit for rounding.
+        long halves = bytes / 512;
+        Iterator<String> units = List.of("kB", "MB", "GB", "TB", "PB").iterator();
+        String unit = units.next();
+        for (; Math.abs(halves) >= 20_479 && units.hasNext(); unit = units.next()) {
+            halves /= 1024;
+        }
+        return (halves + Long.signum(halves)) / 2 + " " + unit;
     }
 
     private static long localTime(Arguments in) {
