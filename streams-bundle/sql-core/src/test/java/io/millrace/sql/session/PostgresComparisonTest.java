@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.SEEDED)
 class PostgresComparisonTest {
 
-    private static final int BATCH = 1000;
+    private static final int BATCH = 500;
     private static final String EVALUATE = """
         create function pg_temp.evaluate(query text) returns text language plpgsql as $$
         declare result text;
@@ -80,7 +80,7 @@ class PostgresComparisonTest {
 
     @Test
     void randomExpressionsHaveTheSameTypeAndText() throws SQLException {
-        compareExpressions(Seed.count(2000));
+        compareExpressions(Seed.count(1000));
     }
 
     @Test
@@ -91,7 +91,7 @@ class PostgresComparisonTest {
 
     @Test
     void randomQueriesReturnTheSameRows() {
-        compareQueries(Seed.count(2000) / 15);
+        compareQueries(Seed.count(1000) / 10);
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SessionTest {
 
     private final MemoryBackend backend = new MemoryBackend();
-    private final MemoryPool pool = new MemoryPool(8 << 20);
+    private final MemoryPool pool = new MemoryPool(2 << 20);
     private final Session session =
             new Session(backend, new Caller(null, "127.0.0.1"), new SqlLimits(1, 1 << 20, pool));
 

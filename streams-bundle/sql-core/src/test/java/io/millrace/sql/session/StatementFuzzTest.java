@@ -42,7 +42,7 @@ public class StatementFuzzTest {
             "drop materialized view if exists a.b cascade");
 
     @Test
-    public void mutatedStatementsAreAnsweredOrRejected() {
+    void mutatedStatementsAreAnsweredOrRejected() {
         Random random = new Random(Seed.get());
         RandomText queries = new RandomText("queries.txt", random);
         RandomText expressions = new RandomText("expressions.txt", random);

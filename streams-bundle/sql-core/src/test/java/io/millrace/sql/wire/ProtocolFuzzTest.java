@@ -54,7 +54,7 @@ public class ProtocolFuzzTest {
             "{1.5}");
 
     @Test
-    public void mutatedConversationsAreAnsweredOrRejected() throws IOException {
+    void mutatedConversationsAreAnsweredOrRejected() throws IOException {
         Random random = new Random(Seed.get());
         List<String> types = VALUES.keySet().stream().sorted().toList();
         for (int i = 0; i < Seed.count(500); i++) {
