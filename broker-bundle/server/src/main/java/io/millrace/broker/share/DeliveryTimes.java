@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -57,7 +56,7 @@ final class DeliveryTimes {
             for (int left = parsed.countOrNull(); left > 0; left--) {
                 readRecord();
             }
-        } catch (IOException | KafkaException _) {
+        } catch (IOException | RuntimeException _) {
             // The batch is damaged. It is delivered, so that the consumer detects that and rejects it.
             size = 0;
         }

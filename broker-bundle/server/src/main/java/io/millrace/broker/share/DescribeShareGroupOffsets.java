@@ -142,7 +142,7 @@ record DescribeShareGroupOffsets(ShareContext context, GroupCoordinator groups) 
             try {
                 var request = ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
                         .setTargetTimes(topics)
-                        .build();
+                        .build(ApiKeys.LIST_OFFSETS.latestVersion(false));
                 ((ListOffsetsResponse) context.brokers().send(leader, request))
                         .topics()
                         .forEach(topic -> topic.partitions().stream()

@@ -9,7 +9,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  * The delivery state of one partition for one share group, on the partition's leader. It tracks only unfinished
  * records, so a record that waits or is held for long does not hold up those behind it. Not thread-safe.
  *
- * <p>Changes apply at once and are collected for {@link #takeUpdate}. An acknowledgement may be answered once the
+ * <p>Changes apply at once and are collected for {@link #takeUpdate}. An acknowledgement may be confirmed once the
  * update of the current {@link #version} is durable.
  */
 public final class SharePartition {

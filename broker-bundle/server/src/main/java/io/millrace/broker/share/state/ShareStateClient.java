@@ -52,7 +52,7 @@ public final class ShareStateClient implements ShareStateStore {
     @Override
     public void initialize(InitializeShareGroupStateRequestData request) {
         var response = (InitializeShareGroupStateResponse)
-                send(request.groupId(), new InitializeShareGroupStateRequest.Builder(request).build());
+                send(request.groupId(), new InitializeShareGroupStateRequest.Builder(request));
         response.data()
                 .results()
                 .forEach(topic ->
@@ -76,7 +76,7 @@ public final class ShareStateClient implements ShareStateStore {
     public void delete(DeleteShareGroupStateRequestData request) {
         if (coordinator.hasTopic()) {
             var response = (DeleteShareGroupStateResponse)
-                    send(request.groupId(), new DeleteShareGroupStateRequest.Builder(request).build());
+                    send(request.groupId(), new DeleteShareGroupStateRequest.Builder(request));
             response.data()
                     .results()
                     .forEach(topic ->
@@ -97,8 +97,7 @@ public final class ShareStateClient implements ShareStateStore {
                         .setPartitions(List.of(new ReadShareGroupStateRequestData.PartitionData()
                                 .setPartition(partition.index())
                                 .setLeaderEpoch(epoch)))));
-        var response =
-                (ReadShareGroupStateResponse) send(group, new ReadShareGroupStateRequest.Builder(request).build());
+        var response = (ReadShareGroupStateResponse) send(group, new ReadShareGroupStateRequest.Builder(request));
         for (var topic : response.data().results()) {
             for (var result : topic.partitions()) {
                 if (result.errorCode() == Errors.NONE.code()) {
@@ -142,8 +141,7 @@ public final class ShareStateClient implements ShareStateStore {
                             .setTopicId(partition.topic())
                             .setPartitions(List.of(data)));
         });
-        var response =
-                (WriteShareGroupStateResponse) send(group, new WriteShareGroupStateRequest.Builder(request).build());
+        var response = (WriteShareGroupStateResponse) send(group, new WriteShareGroupStateRequest.Builder(request));
         Map<PartitionId, Errors> errors = new HashMap<>();
         response.data()
                 .results()
@@ -167,7 +165,7 @@ public final class ShareStateClient implements ShareStateStore {
                         .setPartitions(List.of(new ReadShareGroupStateSummaryRequestData.PartitionData()
                                 .setPartition(partition.index())))));
         var response = (ReadShareGroupStateSummaryResponse)
-                send(group, new ReadShareGroupStateSummaryRequest.Builder(request).build());
+                send(group, new ReadShareGroupStateSummaryRequest.Builder(request));
         for (var topic : response.data().results()) {
             for (var result : topic.partitions()) {
                 check(result.errorCode(), result.errorMessage());
@@ -185,9 +183,10 @@ public final class ShareStateClient implements ShareStateStore {
         return summaries;
     }
 
-    private AbstractResponse send(String group, AbstractRequest request) {
+    private AbstractResponse send(String group, AbstractRequest.Builder<?> request) {
         try {
-            return brokers.send(coordinator.nodeOf(group), request);
+            return brokers.send(
+                    coordinator.nodeOf(group), request.build(request.apiKey().latestVersion(false)));
         } catch (IOException | RetriableException e) {
             throw unavailable(e.getMessage());
         }
