@@ -105,6 +105,7 @@ class OperationsPagesIT {
             reader.read("docs/metrics.md", node, Map.of("scrape_configs:", "# MetricsIT"));
             commitTransaction(reader.bootstrap());
             reader.read("docs/transactions.md", node, Map.of());
+            reader.read("docs/queues.md", node, Map.of("Map<String, Object> settings", "# ShareGroupsTest"));
             reader.read("docs/configuration.md", node, Map.of());
             reader.read("docs/limits-and-quotas.md", node, Map.of());
             reader.assertAllExamplesPassed();
