@@ -83,8 +83,14 @@ final class Millrace implements AutoCloseable {
 
     /** @param outputs where the output goes, if not beside the data */
     static Millrace startOn(int kafka, Path data, Path outputs) {
+        return startOn(kafka, data, outputs, List.of());
+    }
+
+    /** Likewise, with more options. */
+    static Millrace startOn(int kafka, Path data, Path outputs, List<String> options) {
         int http = freePort();
         List<String> line = new ArrayList<>(List.of(script().toString(), "start"));
+        line.addAll(options);
         line.addAll(List.of("--data", data.toString(), "--listen", "127.0.0.1:" + kafka, "--http", "127.0.0.1:" + http));
         Millrace millrace = run(line, outputs, kafka, http);
         return millrace.ready();
