@@ -225,6 +225,8 @@ class SqlIT {
             assertFails(sql, "INSERT INTO keyed VALUES (20, 'a'), (1, 'b')", "23505");
             assertFails(sql, "UPDATE keyed SET v = NULL", "23502");
             assertFails(sql, "CREATE TABLE bag (id int)", "42P07");
+            assertFails(sql, "CREATE TABLE _schemas (id int)", "42939");
+            assertFails(sql, "CREATE SINK s FROM bag INTO TOPIC 'connect-configs'", "42P17");
             String query = "SELECT b.id, k.v FROM bag b FULL JOIN keyed k USING (id)";
             run(sql, "CREATE MATERIALIZED VIEW joined AS " + query);
 

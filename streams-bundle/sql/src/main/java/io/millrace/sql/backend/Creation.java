@@ -55,7 +55,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
         permissions.require(Permissions.Action.CREATE, Topics.checked(Topics.of(name)));
         if (name.schema().startsWith("pg_")
                 || name.schema().equals("information_schema")
-                || Topics.of(name).equals(CatalogTopic.NAME)) {
+                || resources.topics.isReserved(Topics.of(name))) {
             throw SqlState.RESERVED_NAME.error("the name \"" + name + "\" is reserved");
         }
         if (ifNotExists
@@ -387,12 +387,12 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                                 parts.bound.owner(create.from().name()).stream().toList())
                         .stream();
         if (dataflow.topics().contains(topic)
-                || topic.equals(CatalogTopic.NAME)
+                || resources.topics.isReserved(topic)
                 || parts.bound.all().stream().anyMatch(entry -> entry.topics().containsKey(topic))
                 || upstream.anyMatch(entry ->
                         entry.dataflow() != null && entry.dataflow().topics().contains(topic))) {
             throw SqlState.INVALID_OBJECT_DEFINITION.error("a sink cannot write to topic " + topic
-                    + ", which is one of its inputs or belongs to another object");
+                    + ", which is reserved, is one of its inputs or belongs to another object");
         }
         if (!exists) {
             permissions.require(Permissions.Action.CREATE, topic);

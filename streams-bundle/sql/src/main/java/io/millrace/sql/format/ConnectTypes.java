@@ -26,7 +26,7 @@ public final class ConnectTypes {
     /** PostgreSQL's {@code char(n)}, whose padding a cast to text removes. */
     public static final String PADDED = "Padded";
 
-    /** The milliseconds with which the PostgreSQL driver, and so Debezium, represents the infinite timestamps. */
+    /** The microseconds with which Debezium represents the infinite timestamps. */
     private static final long INFINITY = 9223372036825200000L;
 
     private static final long MINUS_INFINITY = -9223372036832400000L;
@@ -111,7 +111,7 @@ public final class ConnectTypes {
     }
 
     private static long timestamp(long value, long factor, long divisor) {
-        if (value == INFINITY || value == MINUS_INFINITY) {
+        if (value == INFINITY / factor || value == MINUS_INFINITY / factor) {
             return value > 0 ? DateTimes.INFINITY : DateTimes.MINUS_INFINITY;
         }
         return DateTimes.checkTimestamp(Math.floorDiv(Math.multiplyExact(value, factor), divisor));

@@ -1,9 +1,13 @@
 package io.millrace.sql.platform;
 
+import io.millrace.api.broker.Broker;
+import io.millrace.api.broker.PlatformTopics;
+import io.millrace.api.config.NodeConfig;
 import io.millrace.api.log.LogReader;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -12,8 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -77,8 +83,31 @@ public record Topics(Node node) {
         return node.logs().partitions(topic).orElseThrow(() -> missing(topic));
     }
 
+    /** Waits while the partition has no leader, as directly after its creation and during a failover. */
     public LogReader reader(String topic, int partition) {
-        return node.logs().reader(topic, partition).orElseThrow(() -> missing(topic));
+        Supplier<LogReader> reader = () -> node.logs().reader(topic, partition).orElseThrow(() -> missing(topic));
+        Node.eventually(() -> isReadable(reader.get()));
+        return reader.get();
+    }
+
+    private static boolean isReadable(LogReader log) {
+        try {
+            return log.endOffset(LogReader.Isolation.READ_UNCOMMITTED) >= 0;
+        } catch (UncheckedIOException _) {
+            return false;
+        }
+    }
+
+    /** Whether the name is that of a topic of the broker, Connect, the registry, the audit log or a view's state. */
+    public boolean isReserved(String topic) {
+        NodeConfig config = NodeConfig.of(node.context());
+        return topic.startsWith("_")
+                || topic.matches("sql-\\w+-[0-9a-f]{8}-.*")
+                || PlatformTopics.of(node.require(Broker.class)).contains(topic)
+                || Stream.of("schemas.topic", "audit.log.topic")
+                        .filter(config.givenKeys()::contains)
+                        .map(config::get)
+                        .anyMatch(name -> topic.equals(name) || topic.equals(name + "-highest-id"));
     }
 
     static SqlException missing(String topic) {
