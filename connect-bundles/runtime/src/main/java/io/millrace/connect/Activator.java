@@ -22,7 +22,7 @@ public final class Activator implements BundleActivator {
 
     private static final Logger LOG = LoggerFactory.getLogger(Activator.class);
 
-    private ServiceTracker<Broker, ConnectLeadership> brokers;
+    private ServiceTracker<Broker, ConnectRuntime> brokers;
 
     @Override
     public void start(BundleContext context) {
@@ -34,26 +34,26 @@ public final class Activator implements BundleActivator {
         ConnectorFolder files = ConnectorFolder.read(config.etc().resolve("connectors"));
         files.findings().forEach(finding -> LOG.error("connector file {}: {}", finding.name(), finding.detail()));
         context.registerService(HealthCheck.class, files, null);
-        AtomicReference<ConnectLeadership> only = new AtomicReference<>();
+        AtomicReference<ConnectRuntime> only = new AtomicReference<>();
         brokers = new ServiceTracker<>(context, Broker.class, null) {
             @Override
-            public ConnectLeadership addingService(ServiceReference<Broker> reference) {
+            public ConnectRuntime addingService(ServiceReference<Broker> reference) {
                 // The broker offers it before it offers itself.
                 Cluster cluster = context.getService(context.getServiceReference(Cluster.class));
-                ConnectLeadership duty = new ConnectLeadership(context, config, context.getService(reference), cluster, files);
-                if (!only.compareAndSet(null, duty)) {
+                ConnectRuntime runtime = new ConnectRuntime(context, config, context.getService(reference), cluster, files);
+                if (!only.compareAndSet(null, runtime)) {
                     LOG.warn("a second broker was registered; connectors keep using the first");
                     context.ungetService(reference);
                     return null;
                 }
-                duty.start();
-                return duty;
+                runtime.start();
+                return runtime;
             }
 
             @Override
-            public void removedService(ServiceReference<Broker> reference, ConnectLeadership duty) {
-                only.compareAndSet(duty, null);
-                duty.close();
+            public void removedService(ServiceReference<Broker> reference, ConnectRuntime runtime) {
+                only.compareAndSet(runtime, null);
+                runtime.close();
                 context.ungetService(reference);
             }
         };

@@ -2,9 +2,10 @@ package io.millrace.connect;
 
 import io.millrace.api.broker.Broker;
 import io.millrace.api.cluster.Cluster;
-import io.millrace.api.cluster.SharedWork;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.OtherNodes;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginHost;
@@ -19,15 +20,14 @@ import io.millrace.connect.config.Validation;
 import io.millrace.connect.config.Variables;
 import io.millrace.connect.herder.ConnectMeters;
 import io.millrace.connect.herder.ConnectPlugins;
+import io.millrace.connect.herder.ConnectorFiles;
 import io.millrace.connect.herder.ConnectorFolder;
-import io.millrace.connect.herder.Herder;
 import io.millrace.connect.herder.Node;
-import io.millrace.connect.herder.SharedPlugins;
 import io.millrace.connect.herder.TaskHost;
+import io.millrace.connect.herder.TaskReports;
 import io.millrace.connect.reading.PluginConverters;
-import io.millrace.connect.rest.ConnectRest;
 import io.millrace.connect.rest.Doorkeeper;
-import io.millrace.connect.source.FormerTransactions;
+import io.millrace.connect.rest.NodeRest;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.InternalTopics;
 import io.millrace.connect.store.SourceOffsets;
@@ -35,17 +35,17 @@ import io.millrace.connect.store.StatusTopic;
 import io.millrace.connect.store.UnsuitableTopicException;
 import io.millrace.connect.task.ByteBudget;
 import java.lang.management.PlatformLoggingMXBean;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigException;
@@ -62,6 +62,8 @@ final class ConnectRuntime implements AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    /** Shorter than the clients' request timeout. */
+    private static final Duration REST_WAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private static final int SHARE_OF_HEAP = 8;
     private static final String EXACTLY_ONCE = "exactly.once.source.support";
@@ -72,42 +74,51 @@ final class ConnectRuntime implements AutoCloseable {
     private final NodeConfig config;
     private final Broker broker;
     private final Cluster cluster;
-    private final Optional<SharedWork> work;
-    private final BooleanSupplier onDuty;
+    private final ConnectLeadership leadership;
+    private final Semaphore changes = new Semaphore(0);
     private final ConnectorFolder files;
     private final List<ServiceRegistration<?>> services = new ArrayList<>();
     private final Thread opening = Thread.ofVirtual().name("connect-opens").unstarted(this::open);
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final Doorkeeper doorkeeper;
+    private final Doorkeeper doorkeeper = new Doorkeeper(REST_WAIT_TIMEOUT, ConnectLeadership.ROLE);
+    private NodeRest nodeRest;
+    private Cluster.Subscription subscription;
     private Admin admin;
     private SourceOffsets offsets;
     private StatusTopic statuses;
     private ConnectorConfigs configs;
-    private volatile Herder herder;
-    /** Where nodes share the tasks. */
-    private Node sharedNode;
-    private ConnectRest leadersRest;
+    private Node node;
+    private ConnectorFiles storedFiles;
     private volatile TaskHost host;
-    /** Services that are there while this node leads; also the lock of who does. */
-    private final List<ServiceRegistration<?>> leading = new ArrayList<>();
     private boolean closed;
     /** Of the opening thread: why the last attempt failed, so that it is said once. */
     private String lastProblem = "";
 
-    /** @param onDuty whether connectors run on this node; what is stored of them is then this node's to write */
-    ConnectRuntime(BundleContext context, NodeConfig config, Broker broker, Cluster cluster, BooleanSupplier onDuty, ConnectorFolder files, Doorkeeper doorkeeper) {
+    ConnectRuntime(BundleContext context, NodeConfig config, Broker broker, Cluster cluster, ConnectorFolder files) {
         this.context = context;
         this.config = config;
         this.broker = broker;
         this.cluster = cluster;
-        this.work = cluster.sharedWork();
-        this.onDuty = onDuty;
         this.files = files;
-        this.doorkeeper = doorkeeper;
+        this.leadership = new ConnectLeadership(broker, cluster, doorkeeper);
     }
 
     void start() {
+        nodeRest = new NodeRest(cluster, () -> host, () -> service(PlatformLoggingMXBean.class));
+        register(HttpResource.class, nodeRest);
+        register(HttpResource.class, doorkeeper);
+        register(HealthCheck.class, doorkeeper);
+        register(HealthCheck.class, leadership);
+        subscription = cluster.onChange(changes::release);
+        // Requests the role, so that a leader is elected while the topics are read.
+        leadership.isLeader();
         opening.start();
+    }
+
+    private synchronized <S> void register(Class<S> type, S service) {
+        if (!closed) {
+            services.add(context.registerService(type, service, null));
+        }
     }
 
     /** Until it succeeds: what fails, such as a topic on a full disk, can be mended while everything else runs. */
@@ -117,6 +128,9 @@ final class ConnectRuntime implements AutoCloseable {
                 if (closing.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
                     return;
                 }
+            }
+            if (host != null) {
+                run();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -135,32 +149,20 @@ final class ConnectRuntime implements AutoCloseable {
             OverridePolicy policy = OverridePolicy.of(config.get(OverridePolicy.KEY), Set.copyOf(list(OverridePolicy.ALLOWLIST_KEY)));
             admin = clients.admin("connect-admin");
             InternalTopics topics = broker.isForeign() ? ClusterTopics.of(config) : InternalTopics.BUILT_IN;
-            configs = new ConnectorConfigs(clients, admin, topics.configs(), broker.nodeId(), onDuty);
+            configs = new ConnectorConfigs(clients, admin, topics.configs(), broker.nodeId(), leadership::isLeader);
             offsets = new SourceOffsets(clients, admin, localLogs(), topics.offsets());
-            statuses = new StatusTopic(clients, admin, topics.statuses(), workerId(), onDuty, work.isPresent());
+            statuses = new StatusTopic(clients, admin, topics.statuses(), this::workerId, leadership::isLeader, hasOtherNodes());
             Catalog catalog = new Catalog();
             Duration callLimit = Duration.ofMillis(config.getLong("connect.plugin.call.timeout.ms"));
             Variables variables = Variables.of(config.etc(), System::getenv, list("config.providers"), config.family("config.providers."), catalog, callLimit);
-            Node node = new Node(clients, admin, topics, offsets, statuses, catalog, variables,
+            node = new Node(clients, admin, topics, offsets, statuses, catalog, variables,
                     new Node.Settings(new Validation.Rules(policy, exactlyOnce(), defaults()), config.getLong("offset.flush.interval.ms"),
                             config.getInt("connect.restart.attempts"), config.getLong("connect.restart.backoff.ms"),
-                            callLimit, Duration.ofMillis(config.getLong("task.shutdown.graceful.timeout.ms")), queued()), workerId());
-            if (!broker.isForeign()) {
-                FormerTransactions.end(admin, configs.all().keySet());
-            }
-            if (work.isPresent()) {
-                share(node);
-                return true;
-            }
-            herder = new Herder(node, configs);
-            herder.start(files.connectors());
-            unlessClosed(() -> services.add(context.registerService(PluginHost.class, new ConnectPlugins(herder,
-                    Duration.ofMillis(config.getLong("connect.update.watch.ms"))), null)));
-            unlessClosed(() -> services.add(context.registerService(HealthCheck.class, herder.health(), null)));
-            unlessClosed(() -> services.add(context.registerService(MeterSource.class, new ConnectMeters(herder), null)));
-            offerConverters(node);
-            open(rest(herder));
-            LOG.info("connect runtime ready, {} connector(s)", herder.names().size());
+                            callLimit, Duration.ofMillis(config.getLong("task.shutdown.graceful.timeout.ms")), queued()), this::workerId);
+            storedFiles = new ConnectorFiles(config.etc().resolve("connectors"), files, configs, cluster);
+            TaskHost tasks = new TaskHost(node, configs, cluster, new TaskReports(() -> service(OtherNodes.class)), changes::release);
+            tasks.start();
+            host = tasks;
             return true;
         } catch (ConfigException e) {
             LOG.error("the connect runtime cannot start, so connectors are not running; correct the node's configuration and restart it: {}", e.getMessage());
@@ -182,74 +184,49 @@ final class ConnectRuntime implements AutoCloseable {
             }
             LOG.error("the connect runtime cannot start, so connectors are not running; will retry in {} s", pause.toSeconds(), e);
             doorkeeper.delayed("the connect runtime cannot start (" + e.getMessage() + "); will retry");
-            unlead();
-            closeTasks();
             closeParts();
             return false;
         }
     }
 
-    private void offerConverters(Node node) {
-        PluginConverters converters = new PluginConverters(node.catalog(), node.variables(), defaults(), configs::configs, statuses::topics);
-        unlessClosed(() -> services.add(context.registerService(RecordConverters.class, converters, null)));
-    }
-
-    private ConnectRest rest(Herder asked) {
-        return new ConnectRest(asked, broker.clusterId(), this::logLevels);
-    }
-
-    private void open(ConnectRest rest) {
-        unlessClosed(() -> {
-            doorkeeper.open(rest);
-            return true;
-        });
-    }
-
-    /** Every node does tasks, and the one that leads has the connectors' objects besides. */
-    private void share(Node node) throws InterruptedException {
-        sharedNode = node;
-        TaskHost tasks = new TaskHost(node, configs, cluster, work.get());
-        unlessClosed(() -> services.add(context.registerService(PluginHost.class, new SharedPlugins(node, tasks, () -> herder,
-                Duration.ofMillis(config.getLong("connect.update.watch.ms"))), null)));
-        unlessClosed(() -> services.add(context.registerService(MeterSource.class, ConnectMeters.shared(() -> herder, tasks), null)));
-        tasks.start();
-        host = tasks;
-        look();
-        offerConverters(node);
+    /** Offers the services, then follows the cluster until the runtime is closed. */
+    private void run() throws InterruptedException {
+        register(PluginHost.class, new ConnectPlugins(node.catalog(), host, leadership::herder, Duration.ofMillis(config.getLong("connect.update.watch.ms"))));
+        register(MeterSource.class, new ConnectMeters(leadership::herder, host));
+        register(RecordConverters.class, new PluginConverters(node.catalog(), node.variables(), defaults(), configs::configs, statuses::topics));
+        reconcile();
+        register(HealthCheck.class, storedFiles);
         LOG.info("connect runtime ready, {} connector(s)", configs.all().size());
+        while (closing.getCount() > 0) {
+            changes.acquire();
+            changes.drainPermits();
+            reconcile();
+        }
     }
 
-    /** Where nodes share the tasks: another one may lead, or there may be others to do. */
-    void look() throws InterruptedException {
-        TaskHost tasks = host;
-        if (tasks == null) {
-            return;
-        }
-        tasks.requestReconcile();
-        synchronized (leading) {
-            boolean leads = onDuty.getAsBoolean();
-            if (leads && herder != null) {
-                open(leadersRest);
-            } else if (leads && closing.getCount() > 0) {
-                doorkeeper.starting();
-                Herder made = new Herder(sharedNode, configs, tasks);
-                herder = made;
-                made.start(files.connectors());
-                leadersRest = rest(made);
-                open(leadersRest);
-                unlessClosed(() -> leading.add(context.registerService(HealthCheck.class, made.health(), null)));
-            } else if (!leads && herder != null) {
-                unlead();
+    /** Retries until it succeeds or the runtime is closed. */
+    private void reconcile() throws InterruptedException {
+        for (Duration pause = FIRST_PAUSE; closing.getCount() > 0; pause = longer(pause)) {
+            try {
+                if (hasOtherNodes()) {
+                    host.followOtherNodes();
+                    statuses.followOtherNodes();
+                }
+                leadership.reconcile(node, configs, host, storedFiles);
+                return;
+            } catch (RuntimeException e) {
+                if (closing.getCount() > 0) {
+                    LOG.warn("cannot start the connectors, will retry in {} s: {}", pause.toSeconds(), e.toString());
+                    doorkeeper.delayed("the connect runtime cannot start (" + e.getMessage() + "); will retry");
+                    changes.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                }
             }
         }
     }
 
-    private void unlead() throws InterruptedException {
-        synchronized (leading) {
-            leading.reversed().forEach(ConnectRuntime::unregister);
-            leading.clear();
-            closeHerder();
-        }
+    /** On an external cluster, another node may write before this one knows of it. */
+    private boolean hasOtherNodes() {
+        return broker.isForeign() || cluster.isShared();
     }
 
     private boolean exactlyOnce() {
@@ -297,18 +274,18 @@ final class ConnectRuntime implements AutoCloseable {
         return context.getService(logs);
     }
 
-    private PlatformLoggingMXBean logLevels() {
-        ServiceReference<PlatformLoggingMXBean> levels = context.getServiceReference(PlatformLoggingMXBean.class);
-        return levels == null ? null : context.getService(levels);
+    /** @return null if there is none */
+    private <S> S service(Class<S> type) {
+        ServiceReference<S> reference = context.getServiceReference(type);
+        return reference == null ? null : context.getService(reference);
     }
 
-    private synchronized void unlessClosed(BooleanSupplier step) {
-        if (!closed) {
-            step.getAsBoolean();
-        }
-    }
-
+    /** In a Millrace cluster it is the address that the node has published, because all nodes may listen at the same wildcard address. */
     private String workerId() {
+        byte[] published = broker.isForeign() ? null : cluster.values("http").get(Integer.toString(broker.nodeId()));
+        if (published != null) {
+            return new String(published, StandardCharsets.UTF_8).replaceFirst("^https://", "");
+        }
         String listen = context.getProperty(NodeConfig.KEY_PREFIX + "http.listen");
         return listen == null ? "127.0.0.1:8083" : listen;
     }
@@ -318,13 +295,17 @@ final class ConnectRuntime implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
+        subscription.close();
+        nodeRest.close();
+        // Releases the requests that are waiting for the runtime.
+        doorkeeper.delayed("the platform is stopping");
         try {
             closing.countDown();
             opening.interrupt();
             opening.join(CLOSE_LIMIT);
             // The plugin host goes first: nobody may start what is being stopped.
             services.reversed().forEach(ConnectRuntime::unregister);
-            unlead();
+            leadership.resign();
             closeTasks();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -337,13 +318,6 @@ final class ConnectRuntime implements AutoCloseable {
         if (host != null) {
             host.close();
             host = null;
-        }
-    }
-
-    private void closeHerder() throws InterruptedException {
-        if (herder != null) {
-            herder.close();
-            herder = null;
         }
     }
 

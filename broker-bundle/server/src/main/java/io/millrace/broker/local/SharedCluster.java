@@ -4,6 +4,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.cluster.Lagging;
 import io.millrace.api.cluster.Replication;
+import io.millrace.api.cluster.SharedWork;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,12 +48,14 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> roles = ConcurrentHashMap.newKeySet();
     private final Semaphore signal = new Semaphore(0);
+    private final ClusterWork work;
     private volatile boolean closed;
 
     /** @param mayLead whether this is a single node or holds a lease */
     public SharedCluster(ClusterMetadata metadata, BooleanSupplier mayLead) {
         this.metadata = metadata;
         this.mayLead = mayLead;
+        this.work = new ClusterWork(metadata, this, mayLead, this::changed);
         metadata.onChange(this::changed);
         Thread.ofVirtual().name("cluster change notifier").start(this::run);
     }
@@ -113,8 +117,9 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                                 Integer.toString(leastLoadedNode(image)).getBytes(StandardCharsets.UTF_8))));
                 return assignments;
             });
+            work.update();
         } catch (RuntimeException e) {
-            LOG.warn("cannot reassign the roles of offline nodes, will retry: {}", e.getMessage());
+            LOG.warn("cannot reassign the roles and tasks of offline nodes, will retry: {}", e.getMessage());
             // Retry on a timer, because the metadata may not change again for a long time.
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::changed);
         }
@@ -210,6 +215,11 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 .node(holder(metadata.image(), role))
                 .map(this::toClusterNode)
                 .orElse(null);
+    }
+
+    @Override
+    public Optional<SharedWork> sharedWork() {
+        return Optional.of(work);
     }
 
     @Override

@@ -22,10 +22,10 @@ public record Provided(Plugin plugin, String className) {
         return plugin == null ? null : plugin.classLoader();
     }
 
-    /** Another class from where this one comes. @throws ConnectException if there is none */
+    /** Another class from where this one comes, not initialized: that runs plugin code. @throws ConnectException if there is none */
     public Class<?> besides(String other) {
         try (var _ = PluginScope.of(loader())) {
-            return plugin == null ? Stock.load(other) : plugin.load(other);
+            return plugin == null ? Stock.load(other) : Class.forName(other, false, loader());
         } catch (ReflectiveOperationException | LinkageError e) {
             throw new ConnectException(other + " cannot be loaded from the plugin of " + className + ": " + e, e);
         }

@@ -121,47 +121,37 @@ public final class ConnectMeters implements MeterSource {
     }
 
     private final Supplier<Collection<HostedConnector>> connectors;
-    /** Where nodes share the tasks, else null. */
     private final TaskHost host;
 
-    private ConnectMeters(Supplier<Collection<HostedConnector>> connectors, TaskHost host) {
-        this.connectors = connectors;
-        this.host = host;
-    }
-
-    public ConnectMeters(Herder herder) {
-        this(herder::all, null);
-    }
-
-    /** This node's part where nodes share the tasks. @param herder gives null as long as another one has the connectors' objects */
-    public static ConnectMeters shared(Supplier<Herder> herder, TaskHost host) {
-        return new ConnectMeters(() -> {
+    /** This node's part. @param herder gives null as long as another node has the connectors' objects */
+    public ConnectMeters(Supplier<Herder> herder, TaskHost host) {
+        this.connectors = () -> {
             Herder leading = herder.get();
             return leading == null ? List.of() : leading.all();
-        }, host);
+        };
+        this.host = host;
     }
 
     @Override
     public void tell(Meters meters) {
         meters.gauge(CONNECTORS, Tags.NONE, () -> connectors.get().size());
-        meters.gauge(TASKS, Tags.NONE, () -> host != null ? host.running().size() : connectors.get().stream().mapToInt(connector -> connector.runners().size()).sum());
+        meters.gauge(TASKS, Tags.NONE, () -> host.running().size()
+                + connectors.get().stream().filter(HostedConnector::isCopy).mapToInt(connector -> connector.runners().size()).sum());
         for (HostedConnector connector : connectors.get()) {
             Tags name = Tags.of("connector", connector.name());
             meters.state(STATE, name, () -> word(connector.status().state()));
             meters.state(CLASS, name, () -> String.valueOf(connector.config().get(ConnectorConfig.CONNECTOR_CLASS)));
             meters.state(TYPE, name, () -> connector.status().type());
-            if (host == null) {
+            if (connector.isCopy()) {
                 for (TaskRunner runner : connector.runners()) {
                     int number = runner.id().task();
                     tell(meters, runner, connector.isSink(), () -> status(connector, number));
                 }
             }
         }
-        if (host != null) {
-            for (HostedTask task : host.running()) {
-                TaskId id = task.id();
-                tell(meters, task.runner(), task.isSink(), () -> host.status(id.connector(), id.task()));
-            }
+        for (HostedTask task : host.running()) {
+            TaskId id = task.id();
+            tell(meters, task.runner(), task.isSink(), () -> host.status(id));
         }
     }
 
@@ -189,13 +179,11 @@ public final class ConnectMeters implements MeterSource {
         for (HostedConnector connector : connectors.get()) {
             shape.add(connector.name());
             shape.add(connector.isSink());
-            if (host == null) {
+            if (connector.isCopy()) {
                 connector.runners().forEach(runner -> shape.add(System.identityHashCode(runner.counters())));
             }
         }
-        if (host != null) {
-            host.running().forEach(task -> shape.add(System.identityHashCode(task.runner().counters())));
-        }
+        host.running().forEach(task -> shape.add(System.identityHashCode(task.runner().counters())));
         return shape;
     }
 }

@@ -45,7 +45,7 @@ final class ConnectorExecution {
 
     private PausedConnectorHook pauseHook = PausedConnectorHook.NONE;
 
-    /** @param host null unless a group of nodes shares the tasks */
+    /** @param host null if the tasks must run together with the connector instance */
     ConnectorExecution(Node node, ConnectorConfigs configs, TaskHost host, String connector, ActiveTopics topics) {
         this.node = node;
         this.configs = configs;
@@ -57,7 +57,7 @@ final class ConnectorExecution {
     }
 
     boolean uses(Plugin plugin) {
-        return plugins.contains(plugin);
+        return plugins.contains(plugin) || tasks.uses(plugin);
     }
 
     private void use(Provided provided) {
@@ -97,6 +97,8 @@ final class ConnectorExecution {
         List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
         if (!tasks.isUpToDate(instance, taskConfigs, displayConfigs)) {
             tasks.start(instance, taskConfigs, displayConfigs, false);
+        } else {
+            tasks.resume(instance);
         }
         return taskConfigs.size();
     }

@@ -8,6 +8,7 @@ import io.millrace.connect.config.UnknownSettings;
 import io.millrace.connect.source.StoredOffsets;
 import io.millrace.connect.task.PluginMeters;
 import io.millrace.connect.task.TaskSetup;
+import io.millrace.connect.task.ZombieFencing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,7 +158,7 @@ final class ConnectorInstance {
                         + "set transaction.boundary to poll");
             }
         }
-        return node.taskOptions(config, marks);
+        return node.taskOptions(config, marks, ZombieFencing.NONE);
     }
 
     private void checkExactlyOnce(ExactlyOnceSupport support) {

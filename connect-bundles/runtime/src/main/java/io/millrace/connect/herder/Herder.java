@@ -1,19 +1,21 @@
 package io.millrace.connect.herder;
 
-import io.millrace.connect.config.CopyDefaults;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.catalog.Isolated;
 import io.millrace.connect.config.ConnectorConfig;
+import io.millrace.connect.config.CopyDefaults;
 import io.millrace.connect.config.Validation;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.TargetState;
 import io.millrace.connect.task.LastErrors;
 import io.millrace.connect.task.TaskId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,10 +37,11 @@ import org.slf4j.LoggerFactory;
 public final class Herder implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Herder.class);
+    /** Short, because the node's status must not wait for a frozen node. */
+    private static final Duration HEALTH_REPORTS_TIMEOUT = Duration.ofMillis(500);
 
     private final Node node;
     private final ConnectorConfigs configs;
-    /** Where a group of nodes shares the tasks, else null. */
     private final TaskHost host;
     private final Map<String, HostedConnector> connectors = new ConcurrentSkipListMap<>();
     /** Serialises changes of the set of connectors with their storage. */
@@ -46,11 +49,9 @@ public final class Herder implements AutoCloseable {
     private final Condition gone = changes.newCondition();
     /** Deleted, and not done yet with what comes of it: another connector of the name waits. Guarded by the lock. */
     private final Set<String> leaving = new HashSet<>();
+    /** The target states that the connectors have been given, which they may not have reached yet. Guarded by the lock. */
+    private final Map<String, TargetState> targets = new HashMap<>();
     private volatile boolean closed;
-
-    public Herder(Node node, ConnectorConfigs configs) {
-        this(node, configs, null);
-    }
 
     /** On the node that leads a group. @param host does this node's part of the tasks */
     public Herder(Node node, ConnectorConfigs configs, TaskHost host) {
@@ -63,22 +64,50 @@ public final class Herder implements AutoCloseable {
         return node;
     }
 
-    /** Takes the files' connectors over where a file changed, and starts everything that is stored. */
-    public void start(Collection<ConnectorFolder.Entry> files) throws InterruptedException {
-        for (ConnectorFolder.Entry file : files) {
-            String name = file.connector().name();
-            if (!configs.knowsFile(name, file.digest())) {
-                configs.putConfig(name, file.connector().config());
-                configs.putTarget(name, file.connector().initial());
-                LOG.info("connector {} loaded from {}", name, file.path());
-            }
-            configs.putFileDigest(name, file.digest());
+    /** Starts the stored connectors that it does not know, and applies what other nodes have stored from their files. */
+    public void adoptStoredChanges() throws InterruptedException {
+        changes.lockInterruptibly();
+        try {
+            configs.all().forEach((name, stored) -> {
+                HostedConnector existing = connectors.get(name);
+                boolean retargeted = targets.put(name, stored.target()) != stored.target();
+                if (existing == null) {
+                    inBackground("start-" + name, add(name, stored.config(), stored.target())::startWaiting);
+                } else if (!existing.config().equals(stored.config())) {
+                    reconfigure(existing, stored.config());
+                } else if (retargeted) {
+                    inBackground("target-" + name, () -> existing.target(stored.target()));
+                }
+            });
+        } finally {
+            changes.unlock();
         }
-        configs.all().forEach((name, entry) -> {
-            HostedConnector connector = new HostedConnector(node, configs, host, name, entry.config(), entry.target());
-            connectors.put(name, connector);
-            inBackground("start-" + name, connector::startWaiting);
-        });
+    }
+
+    private HostedConnector add(String name, Map<String, String> config, TargetState target) {
+        HostedConnector connector = new HostedConnector(node, configs, host, name, config, target);
+        connectors.put(name, connector);
+        targets.put(name, target);
+        return connector;
+    }
+
+    private void reconfigure(HostedConnector existing, Map<String, String> config) {
+        String name = existing.name();
+        if (existing.isCopy() == CopyDefaults.isCopy(config)) {
+            existing.config(config);
+            inBackground("reconfigure-" + name, () -> existing.startAnew(configs.find(name).map(ConnectorConfigs.Stored::target).orElse(TargetState.STOPPED)));
+        } else {
+            HostedConnector successor = add(name, config, targets.get(name));
+            inBackground("reconfigure-" + name, () -> {
+                existing.stop();
+                successor.startAnew();
+            });
+        }
+    }
+
+    /** Asks the other nodes for the counters and errors of their tasks, which the reports that follow then include. */
+    public void fetchTaskReports(Duration timeout) throws InterruptedException {
+        host.fetchReports(timeout);
     }
 
     // --- what is there
@@ -113,11 +142,7 @@ public final class Herder implements AutoCloseable {
 
     /** Of every task by its number, the latest last. */
     public Map<Integer, List<LastErrors.Entry>> lastErrors(String name) {
-        Map<Integer, List<LastErrors.Entry>> all = new LinkedHashMap<>();
-        for (TaskRunner task : connector(name).runners()) {
-            all.put(task.status().id().task(), task.counters().lastErrors().all());
-        }
-        return all;
+        return connector(name).lastErrors();
     }
 
     public void resetTopics(String name) {
@@ -156,19 +181,17 @@ public final class Herder implements AutoCloseable {
             if (existing != null && !mayExist) {
                 throw new HttpError(409, "Connector " + name + " already exists");
             }
-            if (existing != null && host != null && CopyDefaults.isCopy(named) != CopyDefaults.isCopy(config(name))) {
+            if (existing != null && host.isSpread() && CopyDefaults.isCopy(named) != CopyDefaults.isCopy(config(name))) {
                 throw new HttpError(400, "connector " + name + " cannot change to or from a database copy in a group of nodes; delete it first");
             }
-            configs.putConfig(name, named);
             if (existing != null) {
-                existing.config(named);
-                inBackground("reconfigure-" + name, existing::startAnew);
+                configs.putConfig(name, named);
+                reconfigure(existing, named);
                 return false;
             }
             configs.putTarget(name, initial);
-            HostedConnector made = new HostedConnector(node, configs, host, name, named, initial);
-            connectors.put(name, made);
-            inBackground("start-" + name, made::start);
+            configs.putConfig(name, named);
+            inBackground("start-" + name, add(name, named, initial)::start);
             return true;
         } finally {
             changes.unlock();
@@ -242,6 +265,7 @@ public final class Herder implements AutoCloseable {
             connector = connector(name);
             configs.remove(name);
             connectors.remove(name);
+            targets.remove(name);
             leaving.add(name);
         } finally {
             changes.unlock();
@@ -253,6 +277,7 @@ public final class Herder implements AutoCloseable {
                 Deletion.of(connector, node);
             }
             node.statuses().forget(name);
+            host.forget(name);
             configs.removeTasks(name);
         } finally {
             changes.lock();
@@ -266,9 +291,15 @@ public final class Herder implements AutoCloseable {
     }
 
     public void target(String name, TargetState target) throws InterruptedException {
-        HostedConnector connector = connector(name);
-        configs.putTarget(name, target);
-        inBackground("target-" + name, () -> connector.target(target));
+        changes.lockInterruptibly();
+        try {
+            HostedConnector connector = connector(name);
+            configs.putTarget(name, target);
+            targets.put(name, target);
+            inBackground("target-" + name, () -> connector.target(target));
+        } finally {
+            changes.unlock();
+        }
     }
 
     public void restartTask(String name, int task) throws InterruptedException {
@@ -297,6 +328,7 @@ public final class Herder implements AutoCloseable {
             planned.add(restarts ? task.restarting() : task);
         }
         if (includeTasks && !onlyFailed) {
+            connector.restarting();
             inBackground("restart-" + name, connector::startAnew);
         } else if (itself || !failed.isEmpty()) {
             inBackground("restart-" + name, () -> connector.restart(itself, failed));
@@ -365,7 +397,14 @@ public final class Herder implements AutoCloseable {
     }
 
     public HealthCheck health() {
-        return new ConnectorHealth(connectors.values());
+        return () -> {
+            try {
+                fetchTaskReports(HEALTH_REPORTS_TIMEOUT);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return new ConnectorHealth(connectors.values()).findings();
+        };
     }
 
     /** Stops every connector: tasks flush and commit. */

@@ -1,16 +1,17 @@
 package io.millrace.connect.herder;
 
-import io.millrace.connect.config.CopyDefaults;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.catalog.Isolated;
 import io.millrace.connect.catalog.Kind;
 import io.millrace.connect.catalog.VersionRequirement;
 import io.millrace.connect.config.ConnectorConfig;
+import io.millrace.connect.config.CopyDefaults;
 import io.millrace.connect.config.Validation;
 import io.millrace.connect.config.Variables;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.TargetState;
+import io.millrace.connect.task.LastErrors;
 import io.millrace.connect.task.TaskId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +47,6 @@ final class HostedConnector {
     /** When the last start succeeded, 0 if it has failed since. Of the operations. */
     private long startedNanos;
 
-    /** @param host where a group of nodes shares the tasks, else null */
     HostedConnector(Node node, ConnectorConfigs configs, TaskHost host, String name, Map<String, String> raw, TargetState target) {
         this.node = node;
         this.name = name;
@@ -90,6 +90,15 @@ final class HostedConnector {
     /** As of now; another start makes others. */
     List<TaskRunner> runners() {
         return execution.tasks().runners();
+    }
+
+    Map<Integer, List<LastErrors.Entry>> lastErrors() {
+        return execution.tasks().lastErrors();
+    }
+
+    /** Whether its tasks are its own, and not the task host's. */
+    boolean isCopy() {
+        return execution.tasks() instanceof TaskGroup;
     }
 
     /** All tasks that it has or had in this process. */
@@ -163,6 +172,21 @@ final class HostedConnector {
             restarts.forget();
             execution.tasks().invalidate();
             start();
+        });
+    }
+
+    /** A start follows. Until then nobody is to take the tasks that are about to stop for the new ones. */
+    void restarting() {
+        if (state == RunState.RUNNING) {
+            state = RunState.RESTARTING;
+        }
+    }
+
+    /** As {@link #startAnew()}, with another target state. */
+    void startAnew(TargetState wanted) throws InterruptedException {
+        operations.runExclusively(() -> {
+            target = wanted;
+            startAnew();
         });
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.connect.herder;
 
+import io.millrace.api.cluster.SharedWork.Part;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.catalog.Kind;
@@ -7,15 +8,22 @@ import io.millrace.connect.catalog.Provided;
 import io.millrace.connect.catalog.VersionRequirement;
 import io.millrace.connect.config.ConnectorConfig;
 import io.millrace.connect.config.Validation;
+import io.millrace.connect.source.FormerTransactions;
 import io.millrace.connect.store.ConnectorConfigs.Stored;
 import io.millrace.connect.store.TargetState;
+import io.millrace.connect.task.LastErrors;
 import io.millrace.connect.task.TaskCounters;
 import io.millrace.connect.task.TaskId;
 import io.millrace.connect.task.TaskSetup;
+import io.millrace.connect.task.ZombieFencing;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +35,14 @@ final class HostedTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedTask.class);
     private static final String TASK_CLASS = "task.class";
+    /** Plugins that are still starting get this long. */
+    private static final Duration ORPHAN_DELAY = Duration.ofSeconds(4);
 
     private final Node node;
+    private final Part part;
     private final TaskId id;
+    private final ZombieFencing fencing;
+    private final long createdNanos = System.nanoTime();
     private final Map<String, String> settings;
     private final TaskCounters counters;
     private final Set<Plugin> plugins = ConcurrentHashMap.newKeySet();
@@ -41,13 +54,16 @@ final class HostedTask {
     private volatile TaskRunner.Status pendingStatus;
 
     private volatile boolean stopping;
-    private volatile boolean terminated;
+    private final CountDownLatch terminated = new CountDownLatch(1);
     private boolean paused;
+    private boolean orphanChecked;
 
     /** @param settings the task's configuration, with unresolved variables */
-    HostedTask(Node node, TaskId id, Map<String, String> settings, TaskCounters counters) {
+    HostedTask(Node node, Part part, Map<String, String> settings, TaskCounters counters, ZombieFencing fencing) {
         this.node = node;
-        this.id = id;
+        this.part = part;
+        this.id = new TaskId(part.work(), part.number());
+        this.fencing = fencing;
         this.settings = settings;
         this.counters = counters;
         this.pendingStatus = status(RunState.UNASSIGNED, "");
@@ -55,7 +71,24 @@ final class HostedTask {
 
     private TaskRunner.Status status(RunState state, String trace) {
         return new TaskRunner.Status(
-                id, state, System.currentTimeMillis(), null, trace, false, 0, 0, "", counters.snapshot());
+                id,
+                state,
+                System.currentTimeMillis(),
+                state == RunState.PAUSED ? node.statuses().taskVersion(id.connector(), id.task()) : null,
+                trace,
+                false,
+                0,
+                0,
+                "",
+                counters.snapshot());
+    }
+
+    Part part() {
+        return part;
+    }
+
+    List<LastErrors.Entry> lastErrors() {
+        return counters.lastErrors().all();
     }
 
     TaskId id() {
@@ -85,7 +118,7 @@ final class HostedTask {
     }
 
     boolean hasStopped() {
-        return terminated;
+        return terminated.getCount() == 0;
     }
 
     /** Applies the connector's target state. If the task cannot be created yet, the next call retries. */
@@ -106,6 +139,20 @@ final class HostedTask {
             }
         }
         paused = shouldPause;
+    }
+
+    /** A running task aborts the transaction that a failed node left open. For any other task, this does. */
+    void abortOrphanedTransaction() {
+        if (runner == null && !orphanChecked && System.nanoTime() - createdNanos > ORPHAN_DELAY.toNanos()) {
+            orphanChecked = true;
+            Thread.ofVirtual().name("connect-abort-" + id).start(() -> {
+                try {
+                    FormerTransactions.end(node.admin(), id);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            });
+        }
     }
 
     private void transitionTo(RunState state, String trace) {
@@ -164,6 +211,10 @@ final class HostedTask {
         sink = entry.get().kind() == Kind.SINK;
         ConnectorConfig config = new ConnectorConfig(values, sink);
         node.settings().rules().overrides().check(config.values());
+        if (!sink && config.requiresExactlyOnce() && !node.settings().exactlyOnceSource()) {
+            throw new ConnectException("connector " + id.connector()
+                    + " requires exactly-once delivery, but exactly.once.source.support is not enabled on this node");
+        }
         use(provided);
         Map<String, String> taskConfig = node.variables().resolve(settings).values();
         TaskSetup setup = new TaskSetup(
@@ -173,13 +224,13 @@ final class HostedTask {
                 provided.besides(String.valueOf(taskConfig.get(TASK_CLASS))),
                 provided.loader(),
                 node.catalog().at(provided.plugin()),
-                node.clients(),
+                node.clients().of(id.connector()),
                 node.admin(),
                 node.offsets(),
                 counters,
                 this::use,
                 topic -> node.statuses().uses(id.connector(), id.task(), topic),
-                node.taskOptions(config, !sink && config.transactionBoundary().equals("connector")));
+                node.taskOptions(config, !sink && config.transactionBoundary().equals("connector"), fencing));
         TaskRunner created = new TaskRunner(
                 setup, sink, false, node.settings().restarts(), node.settings().stopLimit(), this::publishStatus);
         created.start();
@@ -192,29 +243,26 @@ final class HostedTask {
         }
     }
 
-    /** Blocks until the task has stopped. */
-    void stop() throws InterruptedException {
-        stopping = true;
-        TaskRunner stopped = runner;
-        if (stopped != null) {
-            stopped.stop();
-        }
-        terminated = true;
-    }
-
-    /** Runs {@link #stop} in the background, then the callback. */
+    /** Stops the task in the background, then runs the callback. Further calls do nothing. */
     void stopAsync(Runnable onStopped) {
         if (!stopping) {
             stopping = true;
             Thread.ofVirtual().name("connect-stop-" + id).start(() -> {
                 try {
-                    stop();
+                    if (runner != null) {
+                        runner.stop();
+                    }
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } finally {
+                    terminated.countDown();
                     onStopped.run();
                 }
             });
         }
+    }
+
+    void awaitStopped() throws InterruptedException {
+        terminated.await();
     }
 }

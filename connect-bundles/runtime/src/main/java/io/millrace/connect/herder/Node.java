@@ -10,31 +10,37 @@ import io.millrace.connect.store.SourceOffsets;
 import io.millrace.connect.store.StatusTopic;
 import io.millrace.connect.task.ByteBudget;
 import io.millrace.connect.task.TaskSetup;
+import io.millrace.connect.task.ZombieFencing;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * What all connectors of this node share.
  *
- * @param workerId where the node's REST interface listens, {@code host:port}; shown in statuses
+ * @param address where the node's REST interface listens, {@code host:port}; shown in statuses
  */
 public record Node(KafkaClients clients, Admin admin, InternalTopics topics, SourceOffsets offsets, StatusTopic statuses, Catalog catalog, Variables variables,
-        Settings settings, String workerId) {
+        Settings settings, Supplier<String> address) {
 
     private static final String OWN_OFFSETS = "offsets.storage.topic";
+
+    public String workerId() {
+        return address.get();
+    }
 
     /**
      * @param marks whether the connector says where transactions end
      * @throws ConnectException if it keeps its offsets where a worker would look for them again and nobody here writes
      */
-    TaskSetup.TaskOptions taskOptions(ConnectorConfig config, boolean marks) {
+    TaskSetup.TaskOptions taskOptions(ConnectorConfig config, boolean marks, ZombieFencing fencing) {
         String own = config.values().get(OWN_OFFSETS);
         if (topics.offsets().isExternal() && own != null && !own.isBlank()) {
             throw new ConnectException("connector " + config.name() + " stores its offsets in topic " + own + " (" + OWN_OFFSETS + "), which is not supported; remove the"
                     + " setting: Kafka Connect workers also write these offsets to " + topics.offsets().name());
         }
-        return new TaskSetup.TaskOptions(settings.exactlyOnceSource() && !config.writesElsewhere(), marks, settings.flushIntervalMs(), settings.queued(), topics);
+        return new TaskSetup.TaskOptions(settings.exactlyOnceSource() && !config.writesElsewhere(), marks, settings.flushIntervalMs(), settings.queued(), topics, fencing);
     }
 
     /**

@@ -1,16 +1,22 @@
 package io.millrace.connect.herder;
 
+import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.ConnectorConfigs.TaskSet;
+import io.millrace.connect.task.LastErrors;
 import io.millrace.connect.task.TaskCounters;
 import io.millrace.connect.task.TaskId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * A connector's tasks when they are spread over a group of nodes. The config topic defines what they run, and the
+ * A connector's tasks, which the {@link TaskHost} of any node may run. The config topic defines what they run, and the
  * status topic reports their state.
  */
 final class SharedTasks implements Tasks {
@@ -27,6 +33,8 @@ final class SharedTasks implements Tasks {
     private final String connector;
     /** Accessed only by the connector's operations. */
     private boolean forceRecreate;
+    /** The connector's last configuration with resolved variables, whose values may change without a new task set. */
+    private Map<String, String> resolvedConfig;
 
     SharedTasks(Node node, ConnectorConfigs configs, TaskHost host, String connector) {
         this.node = node;
@@ -37,34 +45,29 @@ final class SharedTasks implements Tasks {
 
     @Override
     public List<TaskRunner> runners() {
-        return host.runners(connector);
+        return host.tasksOf(connector)
+                .map(HostedTask::runner)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @Override
+    public boolean uses(Plugin plugin) {
+        return host.tasksOf(connector).anyMatch(task -> task.uses(plugin));
+    }
+
+    private Stream<TaskId> ids() {
+        return IntStream.range(0, host.isEnabled(connector) ? displayConfigs().size() : 0)
+                .mapToObj(number -> new TaskId(connector, number));
     }
 
     @Override
     public List<TaskRunner.Status> statuses() {
-        return IntStream.range(0, displayConfigs().size())
-                .mapToObj(this::status)
-                .toList();
-    }
-
-    private TaskRunner.Status status(int number) {
-        return host.status(connector, number)
-                .orElseGet(() -> node.statuses()
-                        .told(connector, number)
-                        .map(published -> new TaskRunner.Status(
-                                new TaskId(connector, number),
-                                RunState.of(published.state()),
-                                System.currentTimeMillis(),
-                                published.version(),
-                                published.trace(),
-                                true,
-                                0,
-                                published.state().equals("FAILED") ? System.currentTimeMillis() : 0,
-                                "",
-                                UNKNOWN,
-                                published.worker()))
+        return ids().map(id -> host.status(id)
+                        .or(() -> host.report(id).map(TaskReports.Report::status))
+                        .or(() -> publishedStatus(id))
                         .orElseGet(() -> new TaskRunner.Status(
-                                new TaskId(connector, number),
+                                id,
                                 RunState.UNASSIGNED,
                                 System.currentTimeMillis(),
                                 null,
@@ -73,7 +76,38 @@ final class SharedTasks implements Tasks {
                                 0,
                                 0,
                                 "",
-                                UNKNOWN)));
+                                UNKNOWN)))
+                .toList();
+    }
+
+    /** What the status topic says about this node is outdated, because the task is not here. */
+    private Optional<TaskRunner.Status> publishedStatus(TaskId id) {
+        long now = System.currentTimeMillis();
+        return node.statuses()
+                .told(connector, id.task())
+                .filter(published -> host.isSpread() && !node.workerId().equals(published.worker()))
+                .map(published -> new TaskRunner.Status(
+                        id,
+                        RunState.of(published.state()),
+                        now,
+                        published.version(),
+                        published.trace(),
+                        true,
+                        0,
+                        published.state().equals("FAILED") ? now : 0,
+                        "",
+                        UNKNOWN,
+                        published.worker()));
+    }
+
+    @Override
+    public Map<Integer, List<LastErrors.Entry>> lastErrors() {
+        Map<Integer, List<LastErrors.Entry>> errors = new TreeMap<>();
+        ids().forEach(id -> host.find(id)
+                .map(HostedTask::lastErrors)
+                .or(() -> host.report(id).map(TaskReports.Report::errors))
+                .ifPresent(entries -> errors.put(id.task(), entries)));
+        return errors;
     }
 
     @Override
@@ -83,20 +117,33 @@ final class SharedTasks implements Tasks {
 
     @Override
     public List<TaskId> knownIds() {
-        return IntStream.range(0, Math.max(displayConfigs().size(), host.highestTaskNumber(connector) + 1))
+        return IntStream.range(0, Math.max(displayConfigs().size(), configs.previousTaskCount(connector)))
                 .mapToObj(number -> new TaskId(connector, number))
                 .toList();
     }
 
     @Override
     public void park(List<Map<String, String>> settings) {
-        host.requestReconcile();
+        node.statuses().tasks(connector, settings.size());
+        host.enable(connector);
     }
 
     @Override
     public boolean isUpToDate(
             ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings) {
-        return !forceRecreate && configs.isCurrent(connector) && displaySettings.equals(displayConfigs());
+        return !forceRecreate
+                && configs.isCurrent(connector)
+                && displaySettings.equals(displayConfigs())
+                && (resolvedConfig == null
+                        || resolvedConfig.equals(instance.config().values()));
+    }
+
+    @Override
+    public void resume(ConnectorInstance instance) throws InterruptedException {
+        // Throws if the connector requires something that is not available.
+        instance.taskOptions();
+        resolvedConfig = instance.config().values();
+        host.enable(connector);
     }
 
     @Override
@@ -111,7 +158,8 @@ final class SharedTasks implements Tasks {
         configs.putTasksAnew(connector, displaySettings);
         node.statuses().tasks(connector, displaySettings.size());
         forceRecreate = false;
-        host.requestReconcile();
+        resolvedConfig = instance.config().values();
+        host.enable(connector);
     }
 
     @Override
@@ -126,21 +174,22 @@ final class SharedTasks implements Tasks {
     }
 
     @Override
-    public boolean restart(int number, boolean paused) {
+    public boolean restart(int number, boolean paused) throws InterruptedException {
         if (number < 0 || number >= displayConfigs().size()) {
             return false;
         }
-        host.restart(connector, number);
+        host.restart(new TaskId(connector, number));
         return true;
     }
 
-    /** Tasks keep running across a change of leader. Only if they were removed does this wait for them to stop. */
+    /** Spread tasks keep running across a change of leader. Only if they were removed does this wait for them to stop. */
     @Override
     public void stop() throws InterruptedException {
-        host.requestReconcile();
+        host.disable(connector);
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (!configs.wanted().containsKey(connector)
-                && (host.has(connector) || node.statuses().anyRuns(connector))
+                && (host.tasksOf(connector).findAny().isPresent()
+                        || host.isSpread() && node.statuses().anyRuns(connector))
                 && System.nanoTime() < deadline) {
             Thread.sleep(POLL_INTERVAL_MS);
         }

@@ -2,18 +2,20 @@ package io.millrace.connect.herder;
 
 import io.millrace.connect.catalog.Provided;
 import io.millrace.connect.store.ConnectorConfigs;
+import io.millrace.connect.task.LastErrors;
 import io.millrace.connect.task.TaskCounters;
 import io.millrace.connect.task.TaskId;
 import io.millrace.connect.task.TaskSetup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
-/** The tasks of a connector that all run in this process; what they counted outlives them. */
+/** The tasks of a database copy, which share state and so all run with their connector; what they counted outlives them. */
 final class TaskGroup implements Tasks {
 
     private final Node node;
@@ -53,6 +55,13 @@ final class TaskGroup implements Tasks {
     @Override
     public List<TaskRunner> runners() {
         return runners;
+    }
+
+    @Override
+    public Map<Integer, List<LastErrors.Entry>> lastErrors() {
+        Map<Integer, List<LastErrors.Entry>> all = new TreeMap<>();
+        runners.forEach(task -> all.put(task.id().task(), task.counters().lastErrors().all()));
+        return all;
     }
 
     private List<Map<String, String>> settings() {

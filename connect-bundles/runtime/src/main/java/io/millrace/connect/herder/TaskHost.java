@@ -4,15 +4,18 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.SharedWork;
 import io.millrace.api.cluster.SharedWork.Part;
 import io.millrace.api.plugin.Plugin;
+import io.millrace.connect.catalog.Catalog;
+import io.millrace.connect.config.ConnectorConfig;
 import io.millrace.connect.config.CopyDefaults;
+import io.millrace.connect.config.Validation;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.ConnectorConfigs.TaskSet;
 import io.millrace.connect.task.TaskCounters;
 import io.millrace.connect.task.TaskId;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,33 +42,59 @@ public final class TaskHost implements AutoCloseable {
     /** The kind of shared value with which a node requests the restart of a task on any node. */
     private static final String RESTARTS = "restarts";
 
+    /** How long a starting node leaves the tasks to the others because it lacks a plugin. */
+    private static final Duration PLUGIN_WAIT = Duration.ofSeconds(15);
+
     private final Node node;
     private final ConnectorConfigs configs;
     private final Cluster cluster;
     private final SharedWork work;
-    /** Known restart requests by {@code CONNECTOR/NUMBER}; null on a single node. Only for the reconciler thread. */
+    private final TaskReports reports;
+    private final Runnable onConfigChange;
+    private final long createdNanos = System.nanoTime();
+    /** Known restart requests by {@code CONNECTOR/NUMBER}; null on a single node. Guarded by the monitor. */
     private Map<String, byte[]> restarts;
 
-    private final Map<Part, HostedTask> tasks = new ConcurrentHashMap<>();
+    private boolean ready;
+    /** The connectors whose tasks may run while tasks are not spread. */
+    private final Set<String> enabled = ConcurrentHashMap.newKeySet();
+
+    private final Map<TaskId, HostedTask> tasks = new ConcurrentHashMap<>();
     private final Map<TaskId, TaskCounters> counters = new ConcurrentHashMap<>();
     private final Semaphore changes = new Semaphore(1);
     private final Thread reconciler =
             Thread.ofPlatform().daemon().name("connect-tasks").unstarted(this::run);
     private final Thread configReader =
             Thread.ofPlatform().daemon().name("connect-config-reader").unstarted(this::readConfigs);
+    private Cluster.Subscription subscription;
     private volatile boolean closing;
 
-    /** @param cluster the cluster whose nodes share the tasks through {@code work} */
-    public TaskHost(Node node, ConnectorConfigs configs, Cluster cluster, SharedWork work) {
+    /** @param onConfigChange runs when another node may have changed the config topic */
+    public TaskHost(
+            Node node, ConnectorConfigs configs, Cluster cluster, TaskReports reports, Runnable onConfigChange) {
         this.node = node;
         this.configs = configs;
         this.cluster = cluster;
-        this.work = work;
+        this.work = cluster.sharedWork().orElseThrow();
+        this.reports = reports;
+        this.onConfigChange = onConfigChange;
     }
 
     public void start() {
+        subscription = cluster.onChange(this::requestReconcile);
         reconciler.start();
-        configReader.start();
+    }
+
+    /** Reads what other nodes store from now on. For one thread; further calls do nothing. */
+    public void followOtherNodes() {
+        if (configReader.getState() == Thread.State.NEW) {
+            configReader.start();
+        }
+    }
+
+    /** @see SharedWork#isSpread */
+    public boolean isSpread() {
+        return work.isSpread();
     }
 
     /** Schedules a reconciliation, because something may have changed. */
@@ -76,6 +106,7 @@ public final class TaskHost implements AutoCloseable {
         try {
             while (!closing) {
                 if (configs.follow()) {
+                    onConfigChange.run();
                     requestReconcile();
                 }
             }
@@ -91,9 +122,7 @@ public final class TaskHost implements AutoCloseable {
             while (!closing) {
                 changes.tryAcquire(RETRY_INTERVAL_SECONDS, TimeUnit.SECONDS);
                 changes.drainPermits();
-                if (!closing) {
-                    tryReconcile();
-                }
+                tryReconcile();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -110,42 +139,81 @@ public final class TaskHost implements AutoCloseable {
 
     /** The monitor is also held while a plugin is replaced, so no task starts during the replacement. */
     private synchronized void reconcile() {
+        if (closing) {
+            return;
+        }
+        boolean isSpread = work.isSpread();
         Map<String, TaskSet> sets = configs.wanted();
         // The leader runs the tasks of a copy itself.
         sets.values().removeIf(set -> set.settings().stream().anyMatch(CopyDefaults::isCopy));
+        if (!isSpread) {
+            sets.keySet().retainAll(enabled);
+        }
         work.plan(parts(sets));
         Set<Part> assigned = new HashSet<>(work.own());
         assigned.removeIf(
                 part -> !sets.containsKey(part.work()) || sets.get(part.work()).version() != part.version());
+        int before = tasks.size();
+        Set<String> replaced = stopUnassigned(assigned);
+        assigned.removeIf(part -> replaced.contains(part.work()));
+        for (Part part : assigned) {
+            HostedTask task = tasks.computeIfAbsent(
+                    new TaskId(part.work(), part.number()), id -> createTask(id, part, sets.get(part.work())));
+            if (!task.isStopping()) {
+                configs.find(part.work()).ifPresent(task::applyTargetState);
+                if (isSpread) {
+                    task.republishStatusIfStale();
+                    if (!node.topics().configs().isExternal()) {
+                        task.abortOrphanedTransaction();
+                    }
+                }
+            }
+        }
+        counters.keySet().removeIf(id -> configs.find(id.connector()).isEmpty());
+        ready = ready || isReady(sets.keySet());
+        if (ready) {
+            work.does(tasks.values().stream().map(HostedTask::part).collect(Collectors.toSet()));
+        }
+        if (isSpread && tasks.size() != before) {
+            LOG.info("{} task(s) assigned to this node", tasks.size());
+        }
+    }
+
+    /** Returns the connectors that have tasks of a previous task set left, which must stop before new ones start. */
+    private Set<String> stopUnassigned(Set<Part> assigned) {
         Set<String> restarted = newRestartRequests();
-        Set<TaskId> before = ids();
-        tasks.forEach((part, task) -> {
-            if (!assigned.contains(part) || restarted.contains(key(part.work(), part.number()))) {
+        tasks.forEach((id, task) -> {
+            if (!assigned.contains(task.part()) || restarted.contains(key(id))) {
                 task.stopAsync(this::requestReconcile);
             }
         });
         tasks.values().removeIf(HostedTask::hasStopped);
-        for (Part part : assigned) {
-            HostedTask task = tasks.computeIfAbsent(
-                    part, _ -> createTask(part, sets.get(part.work()).settings().get(part.number())));
-            if (!task.isStopping()) {
-                configs.find(part.work()).ifPresent(task::applyTargetState);
-                task.republishStatusIfStale();
-            }
-        }
-        work.does(Set.copyOf(tasks.keySet()));
-        Set<TaskId> now = ids();
-        if (!now.equals(before)) {
-            LOG.info("{} task(s) assigned to this node", now.size());
-            LOG.debug("assigned tasks: {}", now);
-        }
+        return tasks.values().stream()
+                .map(HostedTask::part)
+                .filter(part -> configs.taskSet(part.work())
+                        .filter(set -> set.version() != part.version())
+                        .isPresent())
+                .map(Part::work)
+                .collect(Collectors.toSet());
     }
 
-    private Set<TaskId> ids() {
-        return tasks.values().stream()
-                .filter(task -> !task.isStopping())
-                .map(HostedTask::id)
-                .collect(Collectors.toSet());
+    /** A node that has just started takes no running task from the others before its plugins are loaded. */
+    private boolean isReady(Set<String> connectors) {
+        return work.places().isEmpty()
+                || System.nanoTime() - createdNanos > PLUGIN_WAIT.toNanos()
+                || connectors.stream().allMatch(this::hasPlugin);
+    }
+
+    private boolean hasPlugin(String connector) {
+        try {
+            return configs.find(connector)
+                    .map(stored -> String.valueOf(stored.config().get(ConnectorConfig.CONNECTOR_CLASS)))
+                    .flatMap(name -> node.catalog().find(Validation.CONNECTORS, name))
+                    .isPresent();
+        } catch (Catalog.LookupException e) {
+            // An ambiguous name means that there are several.
+            return true;
+        }
     }
 
     private static Set<Part> parts(Map<String, TaskSet> sets) {
@@ -158,9 +226,13 @@ public final class TaskHost implements AutoCloseable {
         return parts;
     }
 
-    private HostedTask createTask(Part part, Map<String, String> settings) {
-        TaskId id = new TaskId(part.work(), part.number());
-        return new HostedTask(node, id, settings, counters.computeIfAbsent(id, _ -> new TaskCounters()));
+    private HostedTask createTask(TaskId id, Part part, TaskSet set) {
+        return new HostedTask(
+                node,
+                part,
+                set.settings().get(part.number()),
+                counters.computeIfAbsent(id, _ -> new TaskCounters()),
+                new TaskSetFencing(configs, work, part, set.settings().size()));
     }
 
     /** Returns the tasks whose restart was requested since the last call. */
@@ -176,8 +248,31 @@ public final class TaskHost implements AutoCloseable {
         return requested;
     }
 
-    private static String key(String connector, int number) {
-        return connector + "/" + number;
+    private static String key(TaskId id) {
+        return id.connector() + "/" + id.task();
+    }
+
+    /** Lets the connector's tasks run. While tasks are not spread, they start and stop with their connector. */
+    void enable(String connector) {
+        enabled.add(connector);
+        requestReconcile();
+    }
+
+    boolean isEnabled(String connector) {
+        return work.isSpread() || enabled.contains(connector);
+    }
+
+    /** Unless tasks are spread, returns when the connector's tasks have stopped. */
+    void disable(String connector) throws InterruptedException {
+        if (enabled.remove(connector) && !work.isSpread()) {
+            stop(task -> task.id().connector().equals(connector));
+        }
+        requestReconcile();
+    }
+
+    /** Discards the counters of a deleted connector. */
+    void forget(String connector) {
+        counters.keySet().removeIf(id -> id.connector().equals(connector));
     }
 
     /** Returns the tasks that have been created, in any state. */
@@ -185,94 +280,78 @@ public final class TaskHost implements AutoCloseable {
         return tasks.values().stream().filter(task -> task.runner() != null).toList();
     }
 
-    boolean has(String connector) {
-        return tasks.keySet().stream().anyMatch(part -> part.work().equals(connector));
-    }
-
-    /** Returns the runners ordered by task number. */
-    List<TaskRunner> runners(String connector) {
-        return tasks.entrySet().stream()
-                .filter(entry -> entry.getKey().work().equals(connector)
-                        && entry.getValue().runner() != null)
-                .sorted(Comparator.comparingInt(entry -> entry.getKey().number()))
-                .map(entry -> entry.getValue().runner())
-                .toList();
+    /** Returns the connector's tasks on this node, including those that are stopping. */
+    Stream<HostedTask> tasksOf(String connector) {
+        return tasks.values().stream().filter(task -> task.id().connector().equals(connector));
     }
 
     /** Returns empty if the task is not on this node. */
-    Optional<TaskRunner.Status> status(String connector, int number) {
-        return tasks.entrySet().stream()
-                .filter(entry -> entry.getKey().work().equals(connector)
-                        && entry.getKey().number() == number
-                        && !entry.getValue().isStopping())
-                .findAny()
-                .map(entry -> entry.getValue().status());
+    Optional<HostedTask> find(TaskId id) {
+        return Optional.ofNullable(tasks.get(id)).filter(task -> !task.isStopping());
     }
 
-    /** Returns the highest task number of the connector that this process has run, or -1. */
-    int highestTaskNumber(String connector) {
-        return counters.keySet().stream()
-                .filter(id -> id.connector().equals(connector))
-                .mapToInt(TaskId::task)
-                .max()
-                .orElse(-1);
+    /** Returns empty if the task is not on this node. */
+    Optional<TaskRunner.Status> status(TaskId id) {
+        return find(id).map(HostedTask::status);
     }
 
-    /** Restarts the task on whichever node runs it. */
-    void restart(String connector, int number) {
-        if (!stopLocally(connector, number) && cluster.isShared()) {
-            cluster.put(
-                    RESTARTS,
-                    key(connector, number),
-                    Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.US_ASCII));
+    /** Returns what another node has recently reported about the task. */
+    Optional<TaskReports.Report> report(TaskId id) {
+        return reports.find(id);
+    }
+
+    /** Asks the other nodes about their tasks, if there can be any. */
+    void fetchReports(Duration timeout) throws InterruptedException {
+        if (work.isSpread() && cluster.nodes().size() > 1 && !configs.wanted().isEmpty()) {
+            reports.fetch(timeout);
         }
     }
 
-    private synchronized boolean stopLocally(String connector, int number) {
-        List<HostedTask> found = tasks.entrySet().stream()
-                .filter(entry -> entry.getKey().work().equals(connector)
-                        && entry.getKey().number() == number)
-                .map(Map.Entry::getValue)
-                .toList();
-        found.forEach(task -> task.stopAsync(this::requestReconcile));
-        return !found.isEmpty();
+    /** Returns the reports of this node's tasks as JSON. */
+    public byte[] encodeReports() throws IOException {
+        return TaskReports.encode(
+                tasks.values().stream().filter(task -> !task.isStopping()).toList(), node.workerId());
+    }
+
+    /** Restarts the task on whichever node runs it. */
+    void restart(TaskId id) throws InterruptedException {
+        if (!stop(task -> task.id().equals(id)).isEmpty()) {
+            tryReconcile();
+        } else if (work.isSpread() && cluster.isShared()) {
+            cluster.put(
+                    RESTARTS, key(id), Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.US_ASCII));
+        }
     }
 
     /** Stops the tasks that use the plugin, runs the step, and restarts them. Returns their ids. */
     synchronized Set<TaskId> restartAround(Plugin plugin, Runnable step) throws InterruptedException {
         Set<TaskId> stopped = stop(task -> task.uses(plugin));
         step.run();
-        requestReconcile();
+        tryReconcile();
         return stopped;
     }
 
     private Set<TaskId> stop(Predicate<HostedTask> filter) throws InterruptedException {
-        Map<TaskId, Thread> stopping = new HashMap<>();
-        tasks.values().stream()
-                .filter(filter)
-                .forEach(task -> stopping.put(task.id(), Thread.ofVirtual().start(() -> {
-                    try {
-                        task.stop();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                })));
-        for (Thread thread : stopping.values()) {
-            thread.join();
+        List<HostedTask> stopping;
+        synchronized (this) {
+            stopping = tasks.values().stream().filter(filter).toList();
+            stopping.forEach(task -> task.stopAsync(this::requestReconcile));
         }
-        tasks.values().removeIf(HostedTask::hasStopped);
-        return Set.copyOf(stopping.keySet());
+        for (HostedTask task : stopping) {
+            task.awaitStopped();
+            tasks.remove(task.id(), task);
+        }
+        return stopping.stream().map(HostedTask::id).collect(Collectors.toSet());
     }
 
     /** Returns when all tasks on this node have stopped and the group has been notified. */
     @Override
     public void close() throws InterruptedException {
         closing = true;
+        subscription.close();
         requestReconcile();
         reconciler.join();
-        synchronized (this) {
-            stop(_ -> true);
-        }
+        stop(_ -> true);
         work.does(Set.of());
     }
 }

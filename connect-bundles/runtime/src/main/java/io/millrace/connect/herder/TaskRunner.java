@@ -43,6 +43,10 @@ final class TaskRunner {
                 TaskCounters.Snapshot counters) {
             this(id, state, sinceMs, version, trace, progressed, restarts, restartAtMs, delay, counters, null);
         }
+
+        Status on(String node) {
+            return new Status(id, state, sinceMs, version, trace, progressed, restarts, restartAtMs, delay, counters, node);
+        }
     }
 
     private final TaskSetup setup;

@@ -1,5 +1,7 @@
 package io.millrace.connect.herder;
 
+import io.millrace.api.plugin.Plugin;
+import io.millrace.connect.task.LastErrors;
 import io.millrace.connect.task.TaskId;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,17 @@ interface Tasks {
 
     /** Returns the statuses of all tasks, on any node. */
     List<TaskRunner.Status> statuses();
+
+    /** Returns the last errors of each task by its number, the latest last. */
+    Map<Integer, List<LastErrors.Entry>> lastErrors();
+
+    /** Returns whether a task in this process uses the plugin without the connector knowing it. */
+    default boolean uses(Plugin plugin) {
+        return false;
+    }
+
+    /** Lets the tasks run that are {@linkplain #isUpToDate up to date}, if they do not run already. */
+    default void resume(ConnectorInstance instance) throws InterruptedException {}
 
     /** Returns the task configurations with unresolved variables, safe to display. Also valid during a restart. */
     List<Map<String, String>> displayConfigs();

@@ -140,8 +140,7 @@ final class ConnectorsRest {
     private HttpAnswer located(HttpCall call, String name) {
         HttpAnswer plain = Json.answer(201, statuses.info(name));
         Map<String, String> headers = new LinkedHashMap<>(plain.headers());
-        String host = call.headers().containsKey("host") ? "http://" + call.headers().get("host") : "";
-        headers.put("Location", host + "/connectors/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
+        headers.put("Location", call.baseUrl() + "/connectors/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
         return new HttpAnswer(201, headers, plain.body());
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class Doorkeeper implements HttpResource, HealthCheck {
 
-    private static final Set<String> PATHS = Set.of("", "health", "connectors", "connector-plugins", "copies", "admin");
+    private static final Set<String> PATHS = Set.of("", "health", "connectors", "connector-plugins", "copies");
 
     /**
      * @param open    null as long as there is no runtime to ask

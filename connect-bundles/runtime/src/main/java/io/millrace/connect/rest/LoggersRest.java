@@ -1,11 +1,14 @@
 package io.millrace.connect.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.cluster.Cluster;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import java.lang.management.PlatformLoggingMXBean;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,19 +18,39 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * {@code /admin/loggers}: what is logged, seen and changed while the platform runs (KIP-495, KIP-976). A change lasts until the platform stops. There
- * is one process, so the scopes {@code worker} and {@code cluster} differ in their answers only. Thread-safe.
+ * {@code /admin/loggers}: what is logged, seen and changed while the platform runs (KIP-495, KIP-976). A change lasts until the platform stops. With
+ * the scope {@code cluster} it applies to all nodes that are running. Thread-safe.
  */
 final class LoggersRest {
 
     private static final String ROOT = "root";
+    /** The kind of the shared values with which a node asks the others for a level: {@code LEVEL TIME}, by logger. */
+    private static final String REQUESTS = "log-level-request";
 
     private final Supplier<PlatformLoggingMXBean> levels;
     private final Map<String, Long> changed = new ConcurrentHashMap<>();
+    private final Cluster cluster;
+    /** The requests that were seen last; null before the node shares values. Guarded by this object's lock. */
+    private Map<String, byte[]> requests;
 
     /** @param levels null if the platform logs with something else */
-    LoggersRest(Supplier<PlatformLoggingMXBean> levels) {
+    LoggersRest(Supplier<PlatformLoggingMXBean> levels, Cluster cluster) {
         this.levels = levels;
+        this.cluster = cluster;
+        this.requests = cluster.isShared() ? cluster.values(REQUESTS) : null;
+    }
+
+    /** Sets the levels that were requested for all nodes since the last call. */
+    synchronized void applyClusterChanges() {
+        Map<String, byte[]> previous = requests;
+        requests = cluster.isShared() ? cluster.values(REQUESTS) : null;
+        if (previous != null && requests != null && levels.get() != null) {
+            requests.forEach((name, request) -> {
+                if (!Arrays.equals(request, previous.get(name))) {
+                    setWithDescendants(name, new String(request, StandardCharsets.UTF_8).split(" ")[0]);
+                }
+            });
+        }
     }
 
     void serve(Routes routes) {
@@ -69,20 +92,32 @@ final class LoggersRest {
         // Logback has no level above ERROR that still logs.
         String level = wanted.asText().toUpperCase(Locale.ROOT).equals("FATAL") ? "ERROR" : wanted.asText().toUpperCase(Locale.ROOT);
         String name = path.getFirst();
-        List<String> set = new ArrayList<>();
+        List<String> set;
         try {
-            // The logger itself first: it may not be there yet.
-            change(name, level, set);
-            for (String other : new TreeSet<>(levels().getLoggerNames())) {
-                if (name.equals(ROOT) || shown(other).startsWith(name + ".")) {
-                    change(shown(other), level, set);
-                }
-            }
+            set = setWithDescendants(name, level);
         } catch (IllegalArgumentException e) {
             throw new HttpError(404, "invalid log level '" + wanted.asText() + "'.");
         }
-        boolean cluster = call.parameter("scope").orElse("worker").equalsIgnoreCase("cluster");
-        return cluster ? HttpAnswer.empty(204) : Json.answer(200, new TreeSet<>(set));
+        if (!call.parameter("scope").orElse("worker").equalsIgnoreCase("cluster")) {
+            return Json.answer(200, new TreeSet<>(set));
+        }
+        if (cluster.isShared()) {
+            cluster.put(REQUESTS, name, (level + " " + System.currentTimeMillis()).getBytes(StandardCharsets.UTF_8));
+        }
+        return HttpAnswer.empty(204);
+    }
+
+    /** @return the loggers that have changed */
+    private List<String> setWithDescendants(String name, String level) {
+        List<String> set = new ArrayList<>();
+        // The logger itself first: it may not be there yet.
+        change(name, level, set);
+        for (String other : new TreeSet<>(levels().getLoggerNames())) {
+            if (name.equals(ROOT) || shown(other).startsWith(name + ".")) {
+                change(shown(other), level, set);
+            }
+        }
+        return set;
     }
 
     private synchronized void change(String name, String level, List<String> set) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
@@ -43,10 +44,19 @@ public final class FormerTransactions {
 
     /** Aborts them, on the platform's own broker. What fails is logged: they end by themselves some time. Call before any task has been started. */
     public static void end(Admin admin, Set<String> connectors) throws InterruptedException {
+        end(admin, id -> connector(id).filter(connectors::contains).isPresent());
+    }
+
+    /** Likewise for one task, which this node was assigned and does not run. */
+    public static void end(Admin admin, TaskId task) throws InterruptedException {
+        end(admin, id(InternalTopics.BUILT_IN, task)::equals);
+    }
+
+    private static void end(Admin admin, Predicate<String> isOrphaned) throws InterruptedException {
         try {
             Collection<TransactionListing> open = admin.listTransactions(new ListTransactionsOptions().filterStates(Set.of(TransactionState.ONGOING))).all()
                     .get(LIMIT_SECONDS, TimeUnit.SECONDS);
-            List<String> ids = open.stream().map(TransactionListing::transactionalId).filter(id -> connector(id).filter(connectors::contains).isPresent()).toList();
+            List<String> ids = open.stream().map(TransactionListing::transactionalId).filter(isOrphaned).toList();
             if (!ids.isEmpty()) {
                 admin.fenceProducers(ids).all().get(LIMIT_SECONDS, TimeUnit.SECONDS);
                 LOG.info("aborted {} transaction(s) left open by tasks of the previous process: {}", ids.size(), ids);

@@ -36,6 +36,7 @@ public final class SourceWorker implements WorkerTask {
     private static final long MAX_QUEUED_BYTES = 16 << 20;
     /** A poll that returns nothing at once must not spin. */
     private static final long EMPTY_POLL_MS = 5;
+    private static final long FENCING_POLL_MS = 20;
     /** Polls without records do not tell that the source is well again: a task may return nothing while it waits to connect anew. */
     private static final long DOUBTFUL_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -66,8 +67,8 @@ public final class SourceWorker implements WorkerTask {
                 Pipeline<SourceRecord> pipeline = Pipeline.open(setup.config(), setup.catalog(), setup.uses());
                 Producer<byte[], byte[]> producer = producer();
                 Producer<byte[], byte[]> offsets = offsetsProducer()) {
-            if (setup.options().exactlyOnce()) {
-                producer.initTransactions();
+            if (setup.options().exactlyOnce() && !initTransactions(producer)) {
+                return;
             }
             task = (SourceTask) setup.taskClass().getDeclaredConstructor().newInstance();
             try {
@@ -92,6 +93,21 @@ public final class SourceWorker implements WorkerTask {
             task = null;
             queue.close();
         }
+    }
+
+    /** @return false if the task was stopped while it waited for its predecessors to be fenced */
+    private boolean initTransactions(Producer<byte[], byte[]> producer) throws InterruptedException {
+        while (!setup.options().fencing().prepare(setup)) {
+            if (stopping) {
+                return false;
+            }
+            Thread.sleep(FENCING_POLL_MS);
+        }
+        producer.initTransactions();
+        if (!setup.options().fencing().isCurrent()) {
+            throw new ConnectException("task " + setup.id() + " was reconfigured or moved to another node while it started");
+        }
+        return true;
     }
 
     private Producer<byte[], byte[]> producer() {

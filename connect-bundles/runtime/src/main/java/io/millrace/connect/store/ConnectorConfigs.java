@@ -33,8 +33,9 @@ public final class ConnectorConfigs implements AutoCloseable {
     private static final String TASK = "task-";
     private static final String COMMIT = "commit-";
     private static final String FILE = "file-";
+    private static final String FENCING = "tasks-fencing-";
     /** What workers of Kafka Connect keep there besides. */
-    private static final List<String> WORKERS = List.of("session-key", "restart-connector-", "tasks-fencing-", "logger-cluster-");
+    private static final List<String> WORKERS = List.of("session-key", "restart-connector-", "logger-cluster-");
 
     /** @param config with variables, as the user wrote it */
     public record Stored(Map<String, String> config, TargetState target) {}
@@ -56,6 +57,9 @@ public final class ConnectorConfigs implements AutoCloseable {
     /** By connector and number; only those below the count are there. */
     private final Map<String, Map<Integer, Map<String, String>>> tasks = new HashMap<>();
     private final Map<String, Integer> taskCounts = new HashMap<>();
+    /** By connector: the most tasks that it had before its current ones, and the newest task set whose predecessors are fenced. */
+    private final Map<String, Integer> previousTaskCounts = new HashMap<>();
+    private final Map<String, Long> fencedVersions = new HashMap<>();
     private final InternalTopic topic;
     private final TopicLog log;
     private final Producer<byte[], byte[]> producer;
@@ -64,7 +68,7 @@ public final class ConnectorConfigs implements AutoCloseable {
 
     /**
      * @param node   this node's id
-     * @param onDuty whether connectors run on this node; nothing is written when they have gone to another one, which does not look here any more
+     * @param onDuty whether this node is the leader; others write only their files and that tasks are fenced
      */
     public ConnectorConfigs(KafkaClients clients, Admin admin, InternalTopic topic, int node, BooleanSupplier onDuty) throws InterruptedException {
         this.node = node;
@@ -118,9 +122,45 @@ public final class ConnectorConfigs implements AutoCloseable {
         return files.getOrDefault(name, FileDigests.NONE);
     }
 
-    /** Whether this node's file says what was taken over before: then what was changed since by other means stays. */
-    public boolean knowsFile(String name, String digest) {
-        return files(name).isApplied(node, digest);
+    /** Whether this is the file that was applied last, on any node. */
+    public boolean isLastFile(String name, String digest) {
+        return files(name).last().equals(digest);
+    }
+
+    /**
+     * Stores the connector of a file, unless that file was applied before: then what was changed since by other means stays.
+     *
+     * @return whether it was stored
+     */
+    public boolean putFile(String name, String digest, Map<String, String> config, TargetState initial) throws InterruptedException {
+        FileDigests before = files(name);
+        boolean isNew = !before.isApplied(node, digest) && !before.last().equals(digest);
+        Map<String, Map<String, ?>> records = new LinkedHashMap<>();
+        if (isNew) {
+            // The target state comes first, because the leader may start the connector as soon as it reads the configuration.
+            records.put(TARGET + name, target(initial));
+            records.put(CONNECTOR + name, Map.of("properties", config));
+        }
+        if (!before.with(node, digest).equals(before)) {
+            records.put(FILE + name, before.with(node, digest).toMap());
+            send(records);
+        }
+        return isNew;
+    }
+
+    /** The most tasks that the connector is known to have had before its current ones. */
+    public synchronized int previousTaskCount(String name) {
+        return previousTaskCounts.getOrDefault(name, 0);
+    }
+
+    /** Whether the producers of all tasks before this {@link TaskSet} are fenced. */
+    public synchronized boolean isFenced(String name, long version) {
+        return fencedVersions.getOrDefault(name, -1L) >= version;
+    }
+
+    /** Writes Kafka Connect's task count record (KIP-618). It names the task set, because the writer may be a zombie itself. */
+    public void putFenced(String name, long version, int taskCount) throws InterruptedException {
+        send(Map.of(FENCING + name, Map.of("task-count", taskCount, "version", version)));
     }
 
     /** Settings of the tasks that the connector was last given, with variables; empty if it has none, or not all of them are known. */
@@ -163,17 +203,12 @@ public final class ConnectorConfigs implements AutoCloseable {
     }
 
     public void putTarget(String name, TargetState target) throws InterruptedException {
-        // Kafka Connect's older readers know no STOPPED; they find PAUSED, newer ones look at state.v2.
-        write(TARGET + name, Map.of("state", (target == TargetState.STOPPED ? TargetState.PAUSED : target).name(), "state.v2", target.name()));
+        write(TARGET + name, target(target));
     }
 
-    /** Writes nothing if it is so already. */
-    public void putFileDigest(String name, String digest) throws InterruptedException {
-        FileDigests before = files(name);
-        FileDigests now = before.with(node, digest);
-        if (!now.equals(before)) {
-            write(FILE + name, now.toMap());
-        }
+    private static Map<String, ?> target(TargetState target) {
+        // Kafka Connect's older readers know no STOPPED; they find PAUSED, newer ones look at state.v2.
+        return Map.of("state", (target == TargetState.STOPPED ? TargetState.PAUSED : target).name(), "state.v2", target.name());
     }
 
     public void remove(String name) throws InterruptedException {
@@ -218,6 +253,10 @@ public final class ConnectorConfigs implements AutoCloseable {
         if (!onDuty.getAsBoolean()) {
             throw new ConnectException(records.keySet() + " cannot be stored: connectors run on another node now");
         }
+        send(records);
+    }
+
+    private void send(Map<String, Map<String, ?>> records) throws InterruptedException {
         Map<String, Future<?>> sent = new LinkedHashMap<>();
         records.forEach((key, value) -> sent.put(key,
                 producer.send(topic.record(key.getBytes(StandardCharsets.UTF_8), value == null ? null : PlainJson.write(value)))));
@@ -248,13 +287,18 @@ public final class ConnectorConfigs implements AutoCloseable {
             } else if (key.startsWith(COMMIT)) {
                 String name = key.substring(COMMIT.length());
                 Integer count = value == null ? null : ((Number) value.get("tasks")).intValue();
+                previousTaskCounts.merge(name, taskCounts.getOrDefault(name, 0), Math::max);
                 set(taskCounts, name, count);
                 List<Map<String, String>> all = tasks(name);
                 set(taskSets, name, count == null || count != all.size() ? null : new TaskSet(stored.offset(), all));
+            } else if (key.startsWith(FENCING) && value != null) {
+                String name = key.substring(FENCING.length());
+                previousTaskCounts.merge(name, ((Number) value.get("task-count")).intValue(), Math::max);
+                fencedVersions.merge(name, value.get("version") instanceof Number version ? version.longValue() : stored.offset(), Math::max);
             } else if (key.startsWith(FILE)) {
                 set(files, key.substring(FILE.length()), value == null ? null : FileDigests.of(value));
             } else {
-                return WORKERS.stream().anyMatch(key::startsWith);
+                return key.startsWith(FENCING) || WORKERS.stream().anyMatch(key::startsWith);
             }
             return true;
         } catch (RuntimeException e) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -29,16 +30,16 @@ public final class StatusTopic implements AutoCloseable {
     private static final Set<String> RUNS = Set.of("RUNNING", "RESTARTING");
 
     private final KafkaClients clients;
-    private final String workerId;
+    private final Admin admin;
+    private final Supplier<String> workerId;
     private final BooleanSupplier onDuty;
-    private final boolean tasksAreShared;
     private final StatusKeys keys = new StatusKeys();
     /** Of tasks, by key. */
     private final Map<String, String> versions = new ConcurrentHashMap<>();
     private final Thread writer = Thread.ofVirtual().name("connect-writes-status").unstarted(this::write);
     private final InternalTopic topic;
-    /** Null where nobody else writes. */
-    private final TopicLog others;
+    /** Null as long as nobody else writes. */
+    private volatile TopicLog others;
     /** What was last said of tasks, by key; of those that others run, too. */
     private final Map<String, Told> told = new ConcurrentHashMap<>();
     /** Guarded by this object's lock; a null value is a deletion. */
@@ -51,33 +52,47 @@ public final class StatusTopic implements AutoCloseable {
     /**
      * Makes the topic if need be, and reads it.
      *
-     * @param onDuty         whether this node has the connectors: what happens to them when they have gone to another one is not worth telling
-     * @param tasksAreShared whether it tells of its tasks at any time, as other nodes do of theirs
+     * @param onDuty whether this node has the connectors: what happens to them when they have gone to another one is not worth telling
      * @throws UnsuitableTopicException if the topic that is there cannot serve
      */
-    public StatusTopic(KafkaClients clients, Admin admin, InternalTopic topic, String workerId, BooleanSupplier onDuty, boolean tasksAreShared)
+    public StatusTopic(KafkaClients clients, Admin admin, InternalTopic topic, Supplier<String> workerId, BooleanSupplier onDuty, boolean hasOtherNodes)
             throws InterruptedException {
         this.topic = topic;
         this.clients = clients;
+        this.admin = admin;
         this.workerId = workerId;
         this.onDuty = onDuty;
-        this.tasksAreShared = tasksAreShared;
+        TopicLog log = read();
+        if (hasOtherNodes) {
+            follow(log);
+        } else {
+            log.close();
+        }
+        writer.start();
+    }
+
+    private TopicLog read() throws InterruptedException {
         TopicLog log = new TopicLog(clients, admin, topic, record -> record.key() != null && read(new String(record.key(), StandardCharsets.UTF_8), record.value()));
-        boolean well = false;
         try {
             log.readToEnd();
             log.check();
-            well = true;
-        } finally {
-            if (!well || !topic.isExternal()) {
-                log.close();
-            }
+            return log;
+        } catch (InterruptedException | RuntimeException e) {
+            log.close();
+            throw e;
         }
-        this.others = topic.isExternal() ? log : null;
-        if (others != null) {
-            Thread.ofPlatform().daemon().name("connect-reads-status").start(this::follow);
+    }
+
+    /** Reads what other nodes write from now on. For one thread; further calls do nothing. */
+    public void followOtherNodes() throws InterruptedException {
+        if (others == null) {
+            follow(read());
         }
-        writer.start();
+    }
+
+    private void follow(TopicLog log) {
+        others = log;
+        Thread.ofPlatform().daemon().name("connect-reads-status").start(this::follow);
     }
 
     private void follow() {
@@ -148,7 +163,7 @@ public final class StatusTopic implements AutoCloseable {
         if (!onDuty.getAsBoolean()) {
             return;
         }
-        put(StatusKeys.connector(name), StatusKeys.status(state, trace, workerId, version));
+        put(StatusKeys.connector(name), StatusKeys.status(state, trace, workerId.get(), version));
     }
 
     /** @param version null if it is not known */
@@ -156,7 +171,7 @@ public final class StatusTopic implements AutoCloseable {
         if (version != null) {
             versions.put(StatusKeys.task(connector, number), version);
         }
-        put(StatusKeys.task(connector, number), StatusKeys.status(state, trace, workerId, version));
+        put(StatusKeys.task(connector, number), StatusKeys.status(state, trace, workerId.get(), version));
     }
 
     /** The connector has this many tasks; statuses of others are of the past. */
@@ -203,7 +218,7 @@ public final class StatusTopic implements AutoCloseable {
     private void write() {
         Producer<byte[], byte[]> producer = null;
         try {
-            for (Map<String, byte[]> taken = take(); !taken.isEmpty() && (tasksAreShared || onDuty.getAsBoolean()); taken = take()) {
+            for (Map<String, byte[]> taken = take(); !taken.isEmpty(); taken = take()) {
                 if (producer == null) {
                     producer = clients.producer("connect-writes-" + topic.name(), Map.of("linger.ms", 5));
                 }

@@ -48,11 +48,12 @@ public record TaskSetup(TaskId id, ConnectorConfig config, Map<String, String> s
      * @param queued what all source tasks together may hold of records that are polled and not written yet
      * @param topics where the runtime keeps what a source task has reached
      */
-    public record TaskOptions(boolean exactlyOnce, boolean connectorDefinesTransactions, long flushIntervalMs, ByteBudget queued, InternalTopics topics) {
+    public record TaskOptions(boolean exactlyOnce, boolean connectorDefinesTransactions, long flushIntervalMs, ByteBudget queued, InternalTopics topics,
+            ZombieFencing fencing) {
 
         /** On the platform's own broker. */
         public TaskOptions(boolean exactlyOnce, boolean connectorDefinesTransactions, long flushIntervalMs, ByteBudget queued) {
-            this(exactlyOnce, connectorDefinesTransactions, flushIntervalMs, queued, InternalTopics.BUILT_IN);
+            this(exactlyOnce, connectorDefinesTransactions, flushIntervalMs, queued, InternalTopics.BUILT_IN, ZombieFencing.NONE);
         }
     }
 }

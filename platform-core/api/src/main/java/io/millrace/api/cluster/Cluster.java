@@ -58,7 +58,7 @@ public interface Cluster {
         return Set.of();
     }
 
-    /** Returns the assignment of connector tasks to nodes; empty if all tasks run on the leader. */
+    /** Returns the assignment of connector tasks to nodes; empty if this cluster cannot run connectors. */
     default Optional<SharedWork> sharedWork() {
         return Optional.empty();
     }

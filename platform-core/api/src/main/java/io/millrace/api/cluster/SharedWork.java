@@ -18,6 +18,11 @@ public interface SharedWork {
      */
     record Part(String work, long version, int number) {}
 
+    /** Whether tasks may run on any node. If not, the leader runs all of them. Once true, it stays true. */
+    default boolean isSpread() {
+        return true;
+    }
+
     /** Declares the tasks to run. Only the leader's call counts; until then all nodes keep their current tasks. */
     void plan(Set<Part> parts);
 

@@ -93,6 +93,7 @@ public final class RoutePermissions {
                             "GET /connectors/*/config",
                             "GET /connectors/*/tasks",
                             "GET /connectors/*/errors",
+                            "GET /connect-tasks",
                             "GET /jobs",
                             "GET /jobs/*",
                             "GET /jobs/*/plan",

@@ -72,10 +72,26 @@ final class RequestForwarder {
         headers.keySet().retainAll(FORWARDED_HEADERS);
         String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
         try {
-            return toHttpAnswer(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT));
+            return relocated(
+                    toHttpAnswer(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT)),
+                    call);
         } catch (IOException e) {
             throw new HttpError(503, e.getMessage() + "; it is the leader for '" + role + "'" + RETRY_HINT);
         }
+    }
+
+    /** The leader's own address may be unreachable for the client, so a link uses the one that the client used. */
+    private static HttpAnswer relocated(HttpAnswer answer, HttpCall call) {
+        String location = answer.headers().get("location");
+        int path = location == null || call.path().isEmpty()
+                ? -1
+                : location.lastIndexOf("/" + call.path().getFirst() + "/");
+        if (path <= 0) {
+            return answer;
+        }
+        Map<String, String> headers = new HashMap<>(answer.headers());
+        headers.put("location", call.baseUrl() + location.substring(path));
+        return new HttpAnswer(answer.status(), headers, answer.body());
     }
 
     private static String path(URI target) {

@@ -3,6 +3,7 @@ package io.millrace.remote.group;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.cluster.SharedWork;
+import io.millrace.api.cluster.StickyAssignor;
 import io.millrace.remote.settings.ClusterSettings;
 import java.util.HashSet;
 import java.util.List;

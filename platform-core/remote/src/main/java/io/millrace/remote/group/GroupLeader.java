@@ -1,6 +1,8 @@
 package io.millrace.remote.group;
 
 import io.millrace.api.cluster.SharedWork.Part;
+import io.millrace.api.cluster.StickyAssignor;
+import io.millrace.api.cluster.StickyAssignor.Holder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,13 +51,19 @@ final class GroupLeader {
                 .sorted(Comparator.comparingInt(Assignment.Peer::id))
                 .toList();
         Map<Part, Integer> nodeByPart = new HashMap<>();
-        Map<String, Set<Part>> partsByMember = StickyAssignor.of(plan, accepted);
+        Map<String, Set<Part>> partsByMember = assignParts(plan, accepted);
         accepted.keySet().forEach(name -> {
             Set<Part> assigned = partsByMember.getOrDefault(name, Set.of());
             assigned.forEach(part -> nodeByPart.put(part, ids.get(name)));
             assignments.put(name, new Assignment("", ids.get(name), ids.get(self), nodes, assigned));
         });
         return new Assignment.Result(assignments, nodeByPart);
+    }
+
+    private static Map<String, Set<Part>> assignParts(Set<Part> plan, Map<String, Member> members) {
+        Map<String, Holder> holders = new HashMap<>();
+        members.forEach((name, member) -> holders.put(name, new Holder(member.works(), member.own(), member.ending())));
+        return StickyAssignor.assign(plan, holders);
     }
 
     /** Assigns node ids. A member that already has one keeps it. */

@@ -1,4 +1,4 @@
-package io.millrace.remote.group;
+package io.millrace.api.cluster;
 
 import io.millrace.api.cluster.SharedWork.Part;
 import java.util.ArrayList;
@@ -15,19 +15,27 @@ import java.util.TreeSet;
  * Assigns parts to members, sticky and cooperative. A part stays with its owner as long as the load is balanced. A part
  * that moves is first revoked, and is assigned to its new owner in a later rebalance, once it has stopped. Pure.
  */
-final class StickyAssignor {
+public final class StickyAssignor<M extends Comparable<M>> {
+
+    /**
+     * What a member holds.
+     *
+     * @param available whether it may run parts; if not, its parts are revoked
+     * @param revoking the parts that were revoked from it and are still stopping
+     */
+    public record Holder(boolean available, Set<Part> assigned, Set<Part> revoking) {}
 
     private static final Comparator<Part> ORDER =
             Comparator.comparing(Part::work).thenComparingLong(Part::version).thenComparingInt(Part::number);
 
-    private final Map<String, Set<Part>> assigned = new TreeMap<>();
+    private final Map<M, Set<Part>> assigned = new TreeMap<>();
     private final Map<String, Long> versions = new HashMap<>();
     private final Set<Part> held = new HashSet<>();
 
     /** @param members by member id */
-    private StickyAssignor(Map<String, Member> members) {
+    private StickyAssignor(Map<M, Holder> members) {
         members.forEach((name, member) -> {
-            if (member.works()) {
+            if (member.available()) {
                 assigned.put(name, new TreeSet<>(ORDER));
             }
         });
@@ -35,10 +43,10 @@ final class StickyAssignor {
 
     /**
      * @param plan all parts to run; null if not known yet, in which case every member keeps its parts
-     * @return the parts of each member, omitting members that are not ready yet
+     * @return the parts of each member, omitting members that are not available
      */
-    static Map<String, Set<Part>> of(Set<Part> plan, Map<String, Member> members) {
-        StickyAssignor assignor = new StickyAssignor(members);
+    public static <M extends Comparable<M>> Map<M, Set<Part>> assign(Set<Part> plan, Map<M, Holder> members) {
+        StickyAssignor<M> assignor = new StickyAssignor<>(members);
         assignor.retainCurrent(plan, members);
         if (plan != null && !assignor.assigned.isEmpty()) {
             assignor.revokeSurplus(plan.size());
@@ -47,14 +55,14 @@ final class StickyAssignor {
         return assignor.assigned;
     }
 
-    private void retainCurrent(Set<Part> plan, Map<String, Member> members) {
-        Map<String, Member> ordered = new TreeMap<>(members);
-        ordered.values().forEach(member -> member.ending().forEach(this::hold));
+    private void retainCurrent(Set<Part> plan, Map<M, Holder> members) {
+        Map<M, Holder> ordered = new TreeMap<>(members);
+        ordered.values().forEach(member -> member.revoking().forEach(this::hold));
         ordered.forEach((name, member) -> {
-            for (Part part : member.own()) {
+            for (Part part : member.assigned()) {
                 boolean free = held.add(part);
                 versions.merge(part.work(), part.version(), (one, other) -> one.equals(other) ? one : Long.valueOf(-1));
-                if (free && member.works() && (plan == null || plan.contains(part))) {
+                if (free && member.available() && (plan == null || plan.contains(part))) {
                     assigned.get(name).add(part);
                 }
             }
@@ -103,7 +111,7 @@ final class StickyAssignor {
     }
 
     /** Returns the parts in a stable order, so that unchanged member metadata serializes to the same bytes. */
-    static Set<Part> ordered(Set<Part> parts) {
+    public static Set<Part> ordered(Set<Part> parts) {
         Set<Part> ordered = new TreeSet<>(ORDER);
         ordered.addAll(parts);
         return ordered;
