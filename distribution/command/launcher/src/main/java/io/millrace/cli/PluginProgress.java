@@ -17,7 +17,7 @@ final class PluginProgress implements AutoCloseable {
     private final String tag = UUID.randomUUID().toString();
     private final Thread watcher = Thread.ofPlatform().daemon().name("progress").unstarted(this::watch);
     private volatile boolean over;
-    private long last;
+    private volatile long last;
 
     PluginProgress(Rest rest, PrintStream out) throws IOException {
         this.rest = rest;
@@ -44,13 +44,12 @@ final class PluginProgress implements AutoCloseable {
         }
     }
 
-    private void show(List<?> events) {
+    private synchronized void show(List<?> events) {
         for (Object event : events) {
-            last = sequence(event);
-            if (tag.equals(((Map<?, ?>) event).get("tag"))) {
+            if (sequence(event) > last && tag.equals(((Map<?, ?>) event).get("tag"))) {
                 out.println(line((Map<?, ?>) event));
-                over |= "DONE".equals(((Map<?, ?>) event).get("step")) || "FAILED".equals(((Map<?, ?>) event).get("step"));
             }
+            last = Math.max(last, sequence(event));
         }
     }
 
@@ -67,12 +66,12 @@ final class PluginProgress implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            // The last steps have been told when the answer is here.
-            watcher.join(WAIT_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
         over = true;
+        try {
+            // In a cluster, the steps of the other nodes follow this node's last one.
+            show((List<?>) rest.get("/plugins/events?after=" + last));
+        } catch (IOException | RuntimeException _) {
+            // The request itself tells what is wrong.
+        }
     }
 }

@@ -67,6 +67,7 @@ class DecidingTest {
         "io.millrace.kernel.archive.Budget",
         "io.millrace.kernel.archive.EntryName",
         "io.millrace.kernel.jmx.Rate",
+        "io.millrace.kernel.plugin.RollingUpdate",
         "io.millrace.kernel.session.Sessions",
         "io.millrace.remote.group.GroupLeader",
         "io.millrace.streams.checkpoint.Beginning",

@@ -136,22 +136,22 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
 
     @Override
     public PluginInfo install(Delivery delivery) throws PluginException {
-        return changed("plugin-install", () -> installation.install(delivery));
+        return changed("plugin-install", delivery.tag(), () -> installation.install(delivery));
     }
 
     @Override
     public PluginInfo installBeside(Delivery delivery) throws PluginException {
-        return changed("plugin-install", () -> installation.installBeside(delivery));
+        return changed("plugin-install", delivery.tag(), () -> installation.installBeside(delivery));
     }
 
     @Override
     public PluginInfo update(String name, Delivery delivery) throws PluginException {
-        return changed("plugin-update", () -> installation.update(name, delivery));
+        return changed("plugin-update", delivery.tag(), () -> installation.update(name, delivery));
     }
 
     @Override
     public PluginInfo rollback(String name, String version) throws PluginException {
-        return changed("plugin-rollback", () -> installation.rollback(name, version));
+        return changed("plugin-rollback", "", () -> installation.rollback(name, version));
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
      */
     public List<String> removeEverywhere(String name, String version) throws PluginException {
         List<String> others = new ArrayList<>();
-        changed("plugin-remove", () -> {
+        changed("plugin-remove", "", () -> {
             if (version == null) {
                 installation.remove(name);
             } else {
@@ -181,14 +181,14 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
         return others;
     }
 
-    private PluginInfo changed(String thread, Callable<PluginInfo> operation) throws PluginException {
+    private PluginInfo changed(String thread, String tag, Callable<PluginInfo> operation) throws PluginException {
         List<String> others = new ArrayList<>();
-        PluginInfo info = changed(thread, operation, PluginInfo::name, others);
+        PluginInfo info = changed(thread, tag, operation, PluginInfo::name, others);
         return others.isEmpty() ? info : new PluginInfo(info.name(), info.version(), info.state(), String.join("; ", others), info.current());
     }
 
     /** Here first, and only if that succeeds at the other nodes, who are waited for. */
-    private <R> R changed(String thread, Callable<R> operation, Function<R, String> name, List<String> others) throws PluginException {
+    private <R> R changed(String thread, String tag, Callable<R> operation, Function<R, String> name, List<String> others) throws PluginException {
         opening.await();
         R result;
         SharedPlugins told;
@@ -203,7 +203,11 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
             changing.readLock().unlock();
         }
         if (told != null) {
-            others.addAll(told.propagate(name.apply(result)));
+            Operation progress = new Operation(events, tag, name.apply(result));
+            if (result instanceof PluginInfo plugin) {
+                progress.about(plugin.name(), plugin.version());
+            }
+            others.addAll(told.propagate(name.apply(result), progress));
         }
         return result;
     }

@@ -10,8 +10,25 @@ import java.util.List;
  * @param removed whether the plugin is removed from all nodes
  * @param current the current version; null if each node uses the version that shipped with it
  * @param beside  additional versions that are installed side by side
+ * @param rollout null if all nodes apply this state at once
  */
-record SharedPlugin(boolean removed, Build current, List<Build> beside) {
+record SharedPlugin(boolean removed, Build current, List<Build> beside, Rollout rollout) {
+
+    /**
+     * A {@linkplain RollingUpdate rolling update} to this state.
+     *
+     * @param origin   the node that was updated first
+     * @param previous the state that all nodes return to if it fails
+     */
+    record Rollout(String id, int origin, SharedPlugin previous) {}
+
+    SharedPlugin(boolean removed, Build current, List<Build> beside) {
+        this(removed, current, beside, null);
+    }
+
+    SharedPlugin with(Rollout next) {
+        return new SharedPlugin(removed, current, beside, next);
+    }
 
     /**
      * One version.
@@ -49,6 +66,10 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
         beside = beside == null ? List.of() : List.copyOf(beside);
     }
 
+    boolean hasCurrent(StoredPlugin stored) {
+        return current == null ? stored.origin() == Origin.SHIPPED : current.matches(stored);
+    }
+
     /** Whether a node in the given state is already in sync. */
     boolean matches(DesiredState state, String name) {
         StoredPlugin stored = state.plugins().get(name);
@@ -58,7 +79,7 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
         List<StoredPlugin> others = state.beside().stream()
                 .filter(plugin -> plugin.name().equals(name))
                 .toList();
-        return (current == null ? stored.origin() == Origin.SHIPPED : current.matches(stored))
+        return hasCurrent(stored)
                 && others.size() == beside.size()
                 && beside.stream().allMatch(build -> others.stream().anyMatch(build::matches));
     }

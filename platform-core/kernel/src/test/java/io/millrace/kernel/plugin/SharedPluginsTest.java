@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.health.HealthCheck.Finding;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.plugin.Delivery;
+import io.millrace.api.plugin.PluginChange;
+import io.millrace.api.plugin.PluginEvent;
+import io.millrace.api.plugin.PluginHost;
 import io.millrace.api.plugin.PluginManager.PluginInfo;
 import io.millrace.kernel.http.HttpListener;
 import io.millrace.kernel.http.PeerNodes;
@@ -22,6 +25,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,6 +189,94 @@ class SharedPluginsTest {
                 first.plugins().install(new Delivery(file, "", signature(acme, StagedPlugin.sha256(file)), ""));
         assertThat(signed.detail()).isEmpty();
         assertThat(strict.versions()).containsExactly("sink 1.0.0");
+    }
+
+    @Test
+    void anUpdateReachesTheNodesOneAfterAnother() throws Exception {
+        List<Node> three = List.of(start(1), start(2), start(3));
+        three.get(1).plugins().install(greeter("1.0.0"));
+        assertThat(updateWhileNodesSync(three.get(1), greeter("2.0.0")).detail())
+                .isEmpty();
+        three.forEach(node -> assertThat(node.versions()).containsExactly("greeter 2.0.0"));
+        assertThat(three.get(1).plugins().events(0, java.time.Duration.ZERO))
+                .extracting(PluginEvent::detail)
+                .endsWith("on node 3 (3 of 3)", "on all running nodes");
+    }
+
+    @Test
+    void anUpdateThatFailsOnOneNodeIsRolledBackEverywhereAndNeverReachesTheRest() throws Exception {
+        Node first = start(1);
+        Node second = start(2);
+        Node down = start(3);
+        Node last = start(4);
+        first.plugins().install(greeter("1.0.0"));
+        down.plugins().shared().sync();
+        cluster.setLive(3, false);
+        RecordingHost host = new RecordingHost("picky");
+        host.refuseHandOver = true;
+        last.platform.framework.getBundleContext().registerService(PluginHost.class, host, null);
+        Node spared = start(5);
+
+        assertThatThrownBy(() -> updateWhileNodesSync(first, greeter("2.0.0")))
+                .hasMessageContaining("rolled back on all nodes, because it failed on node 4");
+        cluster.setLive(3, true);
+        down.plugins().shared().sync();
+        nodes.forEach(node -> assertThat(node.versions()).containsExactly("greeter 1.0.0"));
+        assertThat(second.plugins().history("greeter"))
+                .extracting(PluginChange::version)
+                .containsExactly("1.0.0", "2.0.0", "1.0.0");
+        assertThat(spared.plugins().history("greeter")).hasSize(1);
+        assertThat(down.plugins().history("greeter")).hasSize(1);
+    }
+
+    @Test
+    void aRollbackDoesNotDependOnTheHealthOfThePreviousVersion() throws Exception {
+        Node first = start(1);
+        Node second = start(2);
+        first.plugins().install(greeter("1.0.0"));
+        RecordingHost failsLater = new RecordingHost("first");
+        first.platform.framework.getBundleContext().registerService(PluginHost.class, failsLater, null);
+        RecordingHost failsNow = new RecordingHost("second");
+        failsNow.refuseHandOver = true;
+        second.platform.framework.getBundleContext().registerService(PluginHost.class, failsNow, null);
+        syncNodes();
+        FutureTask<PluginInfo> update = new FutureTask<>(() -> first.plugins().update("greeter", greeter("2.0.0")));
+        Thread.ofVirtual().start(update);
+        for (long seen = 0;
+                failsLater.running == null || !failsLater.running.version().equals("2.0.0"); ) {
+            seen += first.plugins()
+                    .events(seen, java.time.Duration.ofMillis(20))
+                    .size();
+        }
+        failsLater.refuseHandOver = true;
+
+        assertThatThrownBy(() -> awaitWhileNodesSync(update)).hasMessageContaining("rolled back on all nodes");
+        assertThat(first.versions()).containsExactly("greeter 1.0.0");
+        assertThat(failsLater.running.version()).isEqualTo("1.0.0");
+    }
+
+    /** Stands in for the thread with which each node follows the cluster. */
+    private PluginInfo updateWhileNodesSync(Node origin, Path file) throws Exception {
+        syncNodes();
+        FutureTask<PluginInfo> update = new FutureTask<>(() -> origin.plugins().update("greeter", file));
+        Thread.ofVirtual().start(update);
+        return awaitWhileNodesSync(update);
+    }
+
+    private PluginInfo awaitWhileNodesSync(FutureTask<PluginInfo> update) throws Exception {
+        while (true) {
+            try {
+                return update.get(20, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                syncNodes();
+            }
+        }
+    }
+
+    private void syncNodes() throws InterruptedException {
+        for (Node node : nodes) {
+            node.plugins().shared().sync();
+        }
     }
 
     private static String signature(KeyPair key, String source) throws Exception {
