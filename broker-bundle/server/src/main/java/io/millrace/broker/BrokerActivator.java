@@ -3,6 +3,7 @@ package io.millrace.broker;
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.SchemaIdValidator;
+import io.millrace.api.broker.Snapshots;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
@@ -11,6 +12,7 @@ import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
+import io.millrace.broker.local.NodeSnapshots;
 import java.util.Optional;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -20,6 +22,7 @@ import org.osgi.framework.ServiceRegistration;
 public final class BrokerActivator implements BundleActivator {
 
     private BrokerServer server;
+    private NodeSnapshots snapshots;
     private ServiceRegistration<LocalLogs> localLogs;
     private ServiceRegistration<Access> access;
     private ServiceRegistration<Broker> broker;
@@ -40,6 +43,8 @@ public final class BrokerActivator implements BundleActivator {
         cluster = context.registerService(Cluster.class, server.shared(), null);
         localLogs = context.registerService(LocalLogs.class, server.localLogs(), null);
         access = context.registerService(Access.class, server.access(), null);
+        snapshots = server.newSnapshots();
+        context.registerService(Snapshots.class, snapshots, null);
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
@@ -70,6 +75,7 @@ public final class BrokerActivator implements BundleActivator {
     public void stop(BundleContext context) {
         readiness.unregister();
         clusterResource.unregister();
+        snapshots.close();
         health.unregister();
         meters.unregister();
         broker.unregister();

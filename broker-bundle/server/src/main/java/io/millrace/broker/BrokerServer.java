@@ -11,8 +11,8 @@ import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.broker.cluster.Cluster;
-import io.millrace.broker.cluster.Exclusion;
 import io.millrace.broker.cluster.ClusterJoin;
+import io.millrace.broker.cluster.Exclusion;
 import io.millrace.broker.cluster.Formation;
 import io.millrace.broker.cluster.MembershipMarker;
 import io.millrace.broker.cluster.NodeClients;
@@ -29,6 +29,7 @@ import io.millrace.broker.interbroker.InterBrokerClients;
 import io.millrace.broker.local.Coordinators;
 import io.millrace.broker.local.InProcessMembers;
 import io.millrace.broker.local.LocalPartitions;
+import io.millrace.broker.local.NodeSnapshots;
 import io.millrace.broker.local.SharedCluster;
 import io.millrace.broker.log.LogDirs;
 import io.millrace.broker.log.LogStore;
@@ -42,11 +43,11 @@ import io.millrace.broker.monitor.LogHealth;
 import io.millrace.broker.monitor.ReplicationHealth;
 import io.millrace.broker.network.Listener;
 import io.millrace.broker.network.NetworkMemory;
-import io.millrace.broker.peer.RejectingHost;
 import io.millrace.broker.peer.KafkaConnection;
-import io.millrace.broker.peer.PeerServer;
-import io.millrace.broker.peer.StartupRedirector;
 import io.millrace.broker.peer.KafkaPreamble;
+import io.millrace.broker.peer.PeerServer;
+import io.millrace.broker.peer.RejectingHost;
+import io.millrace.broker.peer.StartupRedirector;
 import io.millrace.broker.quota.Quotas;
 import io.millrace.broker.replica.StaticThrottleRates;
 import io.millrace.broker.request.Brokers;
@@ -374,6 +375,11 @@ public final class BrokerServer implements Broker, AutoCloseable {
     /** What the rest of the platform may know of the cluster. */
     io.millrace.api.cluster.Cluster shared() {
         return shared;
+    }
+
+    /** To be closed by the caller. */
+    NodeSnapshots newSnapshots() {
+        return new NodeSnapshots(metadata);
     }
 
     public LocalLogs localLogs() {

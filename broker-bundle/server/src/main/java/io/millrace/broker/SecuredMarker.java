@@ -24,13 +24,18 @@ final class SecuredMarker {
 
     private SecuredMarker() {}
 
+    /** @param data the broker's data directory */
+    static Path file(Path data) {
+        return data.resolve(FILE);
+    }
+
     /**
      * @param isSecured whether the node is about to start with authentication or ACLs
      * @throws IllegalStateException if it is not, the directory was secured, and {@link #OVERRIDE} is not set
      */
     static void reconcile(BrokerConfig config, boolean isSecured) {
         Path data = config.data().toAbsolutePath();
-        Path marker = data.resolve(FILE);
+        Path marker = file(data);
         if (isSecured) {
             create(marker);
             return;

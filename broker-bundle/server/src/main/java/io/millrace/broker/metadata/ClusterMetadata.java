@@ -91,6 +91,13 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         }
     }
 
+    /** Makes the journal of a single node that begins with these records. Durable on return. */
+    public static void createJournal(Path journal, List<MetadataRecord> records) throws IOException {
+        try (FileJournal file = FileJournal.open(journal)) {
+            file.append(records);
+        }
+    }
+
     /** Of a node that is one of several: {@link #begin} has to follow before anything else. */
     public static ClusterMetadata ofSeveral(String clusterId, Node self, LogStore store, NodeSettings settings) {
         return new ClusterMetadata(clusterId, self, store, settings);

@@ -54,6 +54,8 @@ final class SegmentedLog implements PartitionLog {
     private volatile LogLimits limits;
     private volatile boolean lacksRecords;
     private volatile boolean asClosed;
+    /** Null until the first backup. */
+    private volatile AppendPause pause;
 
     /** To be opened before anything else. @param producerExpirationMs after which idle producers are forgotten */
     SegmentedLog(PartitionFolder folder, TopicPartition partition, Uuid topicId, LogConfig config, Clock clock, LogDir dir, OpenSegments openSegments,
@@ -129,6 +131,9 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public Appended append(MemoryRecords records, Origin origin, int leaderEpoch, boolean mustBeDurable, Verification verification) {
+        if (pause != null) {
+            pause.await();
+        }
         LogLimits limit = limits;
         boolean waits = mustBeDurable && !limit.writeCaching();
         Appended appended;
@@ -461,6 +466,11 @@ final class SegmentedLog implements PartitionLog {
     @Override
     public boolean isOnline() {
         return availability.isOnline();
+    }
+
+    LogSnapshot snapshot(AppendPause appends) {
+        pause = appends;
+        return new LogSnapshot(this, locks, segments);
     }
 
     LogLimits limits() {

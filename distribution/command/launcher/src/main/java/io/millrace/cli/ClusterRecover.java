@@ -45,9 +45,8 @@ final class ClusterRecover implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        System.setProperty("slf4j.internal.verbosity", "ERROR");
         Consumer<String> out = System.out::println;
-        try (URLClassLoader loader = new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader loader = brokerClasses()) {
             Callable<?> command = (Callable<?>) loader.loadClass(COMMAND)
                     .getConstructor(Path.class, boolean.class, boolean.class, Consumer.class)
                     .newInstance(Target.folder(data).resolve("broker"), rejoin, force, out);
@@ -55,6 +54,11 @@ final class ClusterRecover implements Callable<Integer> {
         } catch (ReflectiveOperationException e) {
             throw new IOException(COMMAND + " cannot be loaded: " + e + "; unpack the distribution again", e);
         }
+    }
+
+    static URLClassLoader brokerClasses() throws IOException {
+        System.setProperty("slf4j.internal.verbosity", "ERROR");
+        return new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader());
     }
 
     private static URL[] jars() throws IOException {

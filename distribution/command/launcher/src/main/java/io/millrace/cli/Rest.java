@@ -46,7 +46,7 @@ final class Rest {
         this.url = (url.contains("://") ? "" : "http://") + url.replaceAll("/$", "");
     }
 
-    /** @return maps, lists, strings, numbers, booleans; a string also for an answer that is a text; null for an empty one */
+    /** @return maps, lists, strings, numbers, booleans; a string also for an answer that is a text, and bytes for a binary one; null for an empty one */
     Object get(String path) throws IOException {
         return send("GET", path, null);
     }
@@ -134,6 +134,9 @@ final class Rest {
                 try (InputStream body = connection.getInputStream()) {
                     byte[] answer = body.readAllBytes();
                     String answered = connection.getContentType();
+                    if ("application/octet-stream".equals(answered)) {
+                        return answer;
+                    }
                     return answered != null && answered.startsWith("text/") ? new String(answer, StandardCharsets.UTF_8) : parse(answer);
                 }
             }

@@ -37,6 +37,10 @@ final class DataFolder implements AutoCloseable {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
             throw new StartFailure("data directory " + folder + " is a file; specify another one with --data");
         }
+        if (Files.exists(folder.resolve(Instance.RESTORE_MARKER))) {
+            throw new StartFailure("data directory " + folder + " has a restore that is still running or was interrupted; wait for it, or empty the directory"
+                    + " and restore again");
+        }
         try {
             boolean used = Files.isDirectory(folder.resolve("logs"));
             Files.createDirectories(folder.resolve("run"));

@@ -14,6 +14,9 @@ import java.util.Properties;
  */
 public record Instance(long pid, String listen, String http, Optional<Path> etc) {
 
+    /** While a data directory has this file, no node starts on it. */
+    public static final String RESTORE_MARKER = "restore-in-progress";
+
     /** @return empty if nothing runs on that folder, or is not ready yet */
     public static Optional<Instance> on(Path data) {
         Path file = DataFolder.instanceFile(data);

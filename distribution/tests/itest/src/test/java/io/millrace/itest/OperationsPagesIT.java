@@ -60,6 +60,14 @@ class OperationsPagesIT {
         }
     }
 
+    @Test
+    void theBackupCommandsRun() throws Exception {
+        try (PageReader reader = new PageReader(directory.resolve("reader"))) {
+            reader.read("docs/backup.md", directory.resolve("backup"), Map.of());
+            reader.assertAllExamplesPassed();
+        }
+    }
+
     /** Writes a record after each backup, and checks that each restore has exactly the records before that one. */
     @Test
     void backupsRestoreANodeAndACluster() throws Exception {
@@ -69,7 +77,7 @@ class OperationsPagesIT {
                 reader.where(start, start + " --listen localhost:" + Millrace.freePort() + " --http localhost:0");
             }
             reader.read(
-                    "docs/backup.md",
+                    "docs/file-backup.md",
                     directory.resolve("backup"),
                     Map.of(
                             "millrace stop\nmkdir",

@@ -34,6 +34,7 @@ class DecidingTest {
         "io.millrace.broker.share.queue.SharePartition",
         "io.millrace.broker.share.state.ShareStateShard",
         "io.millrace.broker.transaction.TransactionShard",
+        "io.millrace.broker.local.PortableMetadata",
         "io.millrace.broker.local.TaskAssignment",
         "io.millrace.broker.log.ProducerStates",
         "io.millrace.broker.log.clean.Cleaning",

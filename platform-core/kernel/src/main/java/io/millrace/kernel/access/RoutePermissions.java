@@ -171,6 +171,10 @@ public final class RoutePermissions {
                             "POST /cluster/rebalance",
                             "DELETE /cluster/rebalance",
                             "POST /jobs/*/run",
+                            // A backup has all records and credentials.
+                            "POST /backups",
+                            "POST /backups/*/*",
+                            "GET /backups/*/*",
                             "POST /plugins",
                             "PUT /plugins/*",
                             "DELETE /plugins/*",

@@ -1,0 +1,88 @@
+package io.millrace.cli;
+
+import io.millrace.cli.backup.Manifest;
+import io.millrace.cli.backup.Source;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Reads snapshots through a node's {@code /backups} routes. */
+record RestBackupSource(Rest rest) implements Source {
+
+    @Override
+    public Snapshot snapshot() throws IOException {
+        Map<?, ?> json = (Map<?, ?>) send("POST", "/backups");
+        List<Partition> partitions = new ArrayList<>();
+        ((Map<?, ?>) json.get("partitions")).forEach((node, led) -> {
+            for (Object each : (List<?>) led) {
+                partitions.add(new Partition(
+                        Integer.parseInt((String) node),
+                        text(each, "topic"),
+                        text(each, "topic_id"),
+                        number(each, "partition").intValue(),
+                        number(each, "start_offset").longValue(),
+                        number(each, "end_offset").longValue(),
+                        number(each, "bytes").longValue()));
+            }
+        });
+        Map<String, Integer> factors = new TreeMap<>();
+        ((Map<?, ?>) json.get("topics"))
+                .forEach((name, topic) -> factors.put(
+                        (String) name, number(topic, "fixed_replication_factor").intValue()));
+        factors.values().removeIf(factor -> factor == 0);
+        List<Manifest.File> files = new ArrayList<>();
+        for (Object file : (List<?>) json.get("files")) {
+            files.add(new Manifest.File(text(file, "path"), number(file, "size").longValue(), text(file, "sha256")));
+        }
+        return new Snapshot(
+                text(json, "id"),
+                text(json, "cluster_id"),
+                (Boolean) json.get("secured"),
+                Base64.getDecoder().decode(text(json, "metadata")),
+                factors,
+                partitions,
+                files);
+    }
+
+    private static String text(Object json, String field) {
+        return (String) ((Map<?, ?>) json).get(field);
+    }
+
+    private static Number number(Object json, String field) {
+        return (Number) ((Map<?, ?>) json).get(field);
+    }
+
+    @Override
+    public byte[] records(Snapshot snapshot, Partition partition, long offset) throws IOException {
+        return (byte[]) send(
+                "GET",
+                "/backups/" + snapshot.id() + "/records?node=" + partition.node() + "&topic="
+                        + Rest.encode(partition.topic()) + "&partition=" + partition.index() + "&offset=" + offset);
+    }
+
+    @Override
+    public byte[] file(Snapshot snapshot, String path, long from) throws IOException {
+        return (byte[]) send("GET", "/backups/" + snapshot.id() + "/files?path=" + Rest.encode(path) + "&from=" + from);
+    }
+
+    @Override
+    public void renew(Snapshot snapshot) throws IOException {
+        send("POST", "/backups/" + snapshot.id() + "/renew");
+    }
+
+    @Override
+    public void release(Snapshot snapshot) throws IOException {
+        send("POST", "/backups/" + snapshot.id() + "/release");
+    }
+
+    private Object send(String method, String path) throws IOException {
+        try {
+            return rest.send(method, path, null);
+        } catch (Rest.Refusal e) {
+            throw e.status() == 503 ? new UnavailableException(e.getMessage()) : e;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.millrace.cli;
+
+import io.millrace.cli.backup.BackupDirectory;
+import io.millrace.cli.backup.Manifest;
+import io.millrace.cli.backup.RestoreRun;
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description = {
+            "Create the first node of a new cluster from a backup, with the same offsets.",
+            "Start that node afterwards, and add further nodes with --join."
+        })
+final class Restore implements Callable<Integer> {
+
+    private static final String COMMAND = "io.millrace.broker.RestoreCommand";
+    private static final int DEFAULT_REPLICATION_FACTOR = 3;
+
+    @Parameters(paramLabel = "DIR", description = "The directory of the backup.")
+    private Path path;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "New or empty data directory (default: $$MILLRACE_DATA, or data).")
+    private Path data;
+
+    @Option(
+            names = "--log-dirs",
+            paramLabel = "DIR",
+            split = ",",
+            description = "New or empty log directories, if the node is going to have log.dirs set.")
+    private List<Path> logDirs = List.of();
+
+    @Option(names = "--node-id", paramLabel = "ID", description = "The id of the node (default: 1).")
+    private int nodeId = 1;
+
+    @Mixin
+    private Output output;
+
+    @Override
+    public Integer call() throws IOException {
+        if (nodeId < 0) {
+            throw new IOException("--node-id " + nodeId + " is negative; node ids begin at 0");
+        }
+        BackupDirectory backup = new BackupDirectory(path.toAbsolutePath().normalize());
+        Manifest manifest = backup.manifest();
+        Path target = Target.folder(data);
+        List<Path> directories = logDirs.stream()
+                .map(directory -> directory.toAbsolutePath().normalize())
+                .distinct()
+                .toList();
+        String clusterId = new RestoreRun(backup, target, directories)
+                .run(
+                        manifest,
+                        (metadata, used, offsets) -> complete(
+                                target.resolve("broker"), nodeId, metadata, used, offsets, manifest.secured()));
+        manifest.replicationFactors().forEach((topic, factor) -> {
+            if (factor != 1 && factor != DEFAULT_REPLICATION_FACTOR) {
+                System.err.println("topic " + topic + " had replication factor " + factor + " and now has the default");
+            }
+        });
+        Map<String, Object> fields = Backup.fields(manifest);
+        fields.put("new_cluster_id", clusterId);
+        return output.printResult(
+                "Restored " + Backup.describe(manifest) + "\nStart node " + nodeId + " of the new cluster " + clusterId
+                        + " with: millrace start --data " + target
+                        + (directories.isEmpty()
+                                ? ""
+                                : " --set log.dirs="
+                                        + String.join(
+                                                ",",
+                                                directories.stream()
+                                                        .map(Path::toString)
+                                                        .toList()))
+                        + (manifest.secured()
+                                ? "\nThe cluster was secured: add --etc with its configuration directory, or --secure"
+                                : ""),
+                fields);
+    }
+
+    private static String complete(Object... arguments) throws IOException {
+        try (URLClassLoader loader = ClusterRecover.brokerClasses()) {
+            return (String) ((Callable<?>)
+                            loader.loadClass(COMMAND).getConstructors()[0].newInstance(arguments))
+                    .call();
+        } catch (ReflectiveOperationException e) {
+            throw new IOException(COMMAND + " cannot be loaded: " + e + "; unpack the distribution again", e);
+        } catch (IOException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException("cannot restore the metadata: " + e.getMessage(), e);
+        }
+    }
+}

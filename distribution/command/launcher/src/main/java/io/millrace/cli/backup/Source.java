@@ -1,0 +1,44 @@
+package io.millrace.cli.backup;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** The running cluster that a backup copies. Thread-safe. */
+public interface Source {
+
+    /** The snapshot cannot be taken or read any more, but a new one may succeed. */
+    final class UnavailableException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        public UnavailableException(String message) {
+            super(message);
+        }
+    }
+
+    /** @param replicationFactors of the topics for which one was chosen, by name */
+    record Snapshot(
+            String id,
+            String clusterId,
+            boolean secured,
+            byte[] metadata,
+            Map<String, Integer> replicationFactors,
+            List<Partition> partitions,
+            List<Manifest.File> files) {}
+
+    record Partition(int node, String topic, String topicId, int index, long startOffset, long endOffset, long bytes) {}
+
+    Snapshot snapshot() throws IOException;
+
+    /** Returns whole batches, beginning with the first that ends after the offset; empty if there is none. */
+    byte[] records(Snapshot snapshot, Partition partition, long offset) throws IOException;
+
+    /** Returns some of the file's bytes; empty at its end. */
+    byte[] file(Snapshot snapshot, String path, long from) throws IOException;
+
+    /** Keeps the snapshot for another five minutes. */
+    void renew(Snapshot snapshot) throws IOException;
+
+    void release(Snapshot snapshot) throws IOException;
+}

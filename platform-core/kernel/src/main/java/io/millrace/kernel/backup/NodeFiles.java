@@ -1,0 +1,80 @@
+package io.millrace.kernel.backup;
+
+import io.millrace.api.http.HttpError;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The files of the data directory that a backup needs besides the broker's data: plugins and job definitions. */
+record NodeFiles(Path data) {
+
+    /** @param path relative to the data directory, with slashes */
+    record File(String path, long size, String sha256) {}
+
+    /** The plugin list comes first: the files that it names were there before it. */
+    List<File> list() throws IOException {
+        List<File> files = new ArrayList<>();
+        for (Path file : paths()) {
+            MessageDigest digest = sha256();
+            long size = Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            files.add(new File(name(file), size, HexFormat.of().formatHex(digest.digest())));
+        }
+        return files;
+    }
+
+    /** Serves only the files that {@link #list} names. */
+    byte[] read(String path, long from, int maxBytes) throws IOException {
+        Path file = paths().stream()
+                .filter(candidate -> name(candidate).equals(path))
+                .findFirst()
+                .orElseThrow(() -> new NoSuchFileException(path + " is not a file of a backup, or has been removed"));
+        if (from < 0 || from > Files.size(file)) {
+            throw new HttpError(400, "from=" + from + " is outside of " + path);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(from);
+            return in.readNBytes(maxBytes);
+        }
+    }
+
+    private List<Path> paths() throws IOException {
+        List<Path> paths = new ArrayList<>(filesIn("plugins/plugins.json"));
+        paths.addAll(filesIn("plugins/files"));
+        paths.addAll(filesIn("plugins/sources"));
+        filesIn("streams/jobs").stream()
+                .filter(file -> file.toString().endsWith(".json"))
+                .forEach(paths::add);
+        return paths;
+    }
+
+    private List<Path> filesIn(String name) throws IOException {
+        if (!Files.exists(data.resolve(name))) {
+            return List.of();
+        }
+        try (Stream<Path> tree = Files.walk(data.resolve(name))) {
+            return tree.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private String name(Path file) {
+        return data.relativize(file).toString().replace('\\', '/');
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
