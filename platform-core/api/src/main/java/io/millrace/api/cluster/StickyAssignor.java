@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntBiFunction;
 
 /**
  * Assigns parts to members, sticky and cooperative. A part stays with its owner as long as the load is balanced. A part
@@ -32,8 +33,11 @@ public final class StickyAssignor<M extends Comparable<M>> {
     private final Map<String, Long> versions = new HashMap<>();
     private final Set<Part> held = new HashSet<>();
 
+    private final ToIntBiFunction<M, Part> cost;
+
     /** @param members by member id */
-    private StickyAssignor(Map<M, Holder> members) {
+    private StickyAssignor(Map<M, Holder> members, ToIntBiFunction<M, Part> cost) {
+        this.cost = cost;
         members.forEach((name, member) -> {
             if (member.available()) {
                 assigned.put(name, new TreeSet<>(ORDER));
@@ -46,7 +50,13 @@ public final class StickyAssignor<M extends Comparable<M>> {
      * @return the parts of each member, omitting members that are not available
      */
     public static <M extends Comparable<M>> Map<M, Set<Part>> assign(Set<Part> plan, Map<M, Holder> members) {
-        StickyAssignor<M> assignor = new StickyAssignor<>(members);
+        return assign(plan, members, (_, _) -> 0);
+    }
+
+    /** @param cost breaks ties: a part is revoked where its cost is highest, and assigned where it is lowest */
+    public static <M extends Comparable<M>> Map<M, Set<Part>> assign(
+            Set<Part> plan, Map<M, Holder> members, ToIntBiFunction<M, Part> cost) {
+        StickyAssignor<M> assignor = new StickyAssignor<>(members, cost);
         assignor.retainCurrent(plan, members);
         if (plan != null && !assignor.assigned.isEmpty()) {
             assignor.revokeSurplus(plan.size());
@@ -78,23 +88,25 @@ public final class StickyAssignor<M extends Comparable<M>> {
     private void revokeSurplus(int parts) {
         int quota = parts / assigned.size();
         int remainder = parts % assigned.size();
-        List<Set<Part>> loaded = new ArrayList<>(assigned.values());
-        loaded.sort(Comparator.comparingInt((Set<Part> owned) -> owned.size()).reversed());
+        List<M> loaded = new ArrayList<>(assigned.keySet());
+        loaded.sort(Comparator.comparingInt((M member) -> assigned.get(member).size())
+                .reversed());
         for (int i = 0; i < loaded.size(); i++) {
-            Set<Part> owned = loaded.get(i);
+            Set<Part> owned = assigned.get(loaded.get(i));
             while (owned.size() > quota + (i < remainder ? 1 : 0)) {
-                owned.remove(pickSurplus(owned));
+                owned.remove(pickSurplus(loaded.get(i), owned));
             }
         }
     }
 
     /** Picks a part of the work that the member has most parts of, so that each work spreads over the members. */
-    private static Part pickSurplus(Set<Part> owned) {
+    private Part pickSurplus(M member, Set<Part> owned) {
         Map<String, Integer> counts = new HashMap<>();
         owned.forEach(part -> counts.merge(part.work(), 1, Integer::sum));
         return owned.stream()
                 .max(Comparator.comparingInt((Part part) -> counts.get(part.work()))
-                        .thenComparing(ORDER))
+                        .thenComparingInt(part -> cost.applyAsInt(member, part))
+                        .thenComparing(ORDER.reversed()))
                 .orElseThrow();
     }
 
@@ -103,11 +115,15 @@ public final class StickyAssignor<M extends Comparable<M>> {
                 .sorted(ORDER)
                 .filter(part ->
                         !held.contains(part) && versions.getOrDefault(part.work(), part.version()) == part.version())
-                .forEach(part -> assigned.values().stream()
-                        .min(Comparator.comparingInt((Set<Part> owned) -> owned.size())
-                                .thenComparingLong(owned -> of(part.work(), owned)))
-                        .orElseThrow()
-                        .add(part));
+                .forEach(part -> assigned.get(leastLoaded(part)).add(part));
+    }
+
+    private M leastLoaded(Part part) {
+        return assigned.keySet().stream()
+                .min(Comparator.comparingInt((M member) -> assigned.get(member).size())
+                        .thenComparingLong(member -> of(part.work(), assigned.get(member)))
+                        .thenComparingInt(member -> cost.applyAsInt(member, part)))
+                .orElseThrow();
     }
 
     /** Returns the parts in a stable order, so that unchanged member metadata serializes to the same bytes. */

@@ -1,22 +1,22 @@
 package io.millrace.streams.shard;
 
+import io.millrace.api.cluster.SharedWork.Part;
+import io.millrace.api.cluster.StickyAssignor;
+import io.millrace.api.cluster.StickyAssignor.Holder;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * A sticky assignor of job shards to nodes. It spreads each job's shards evenly, and moves a shard only to restore the
- * balance or because its node has left. A job with few partitions has tasks only in its first shards, so shards with
- * the
- * same number are also balanced across jobs.
+ * Applies the {@link StickyAssignor} to each job's shards, so that every job is spread evenly. A job with few partitions
+ * has tasks only in its first shards, so shards with the same number are also balanced across jobs.
  */
 public final class ShardAssignor {
 
@@ -95,39 +95,24 @@ public final class ShardAssignor {
 
     private void balance(String job, Demand demand) {
         List<Integer> nodes = assignment.get(job);
-        Set<Integer> eligible = new TreeSet<>(demand.nodes());
+        Set<Part> plan = new HashSet<>();
+        Map<Integer, Set<Part>> shards = new HashMap<>();
+        demand.nodes().forEach(node -> shards.put(node, new HashSet<>()));
         for (int number = 0; number < nodes.size(); number++) {
-            if (nodes.get(number) == UNASSIGNED) {
-                assignShard(nodes, number, leastLoadedNode(nodes, eligible, number));
+            Part shard = new Part(job, 0, number);
+            plan.add(shard);
+            if (nodes.get(number) != UNASSIGNED) {
+                shards.get(nodes.get(number)).add(shard);
             }
         }
-        while (true) {
-            int mostLoaded = eligible.stream()
-                    .max(Comparator.comparingInt(node -> Collections.frequency(nodes, node)))
-                    .orElseThrow();
-            int leastLoaded = eligible.stream()
-                    .min(Comparator.comparingInt(node -> Collections.frequency(nodes, node)))
-                    .orElseThrow();
-            if (Collections.frequency(nodes, mostLoaded) - Collections.frequency(nodes, leastLoaded) < 2) {
-                return;
-            }
-            int moved = UNASSIGNED;
-            for (int number = 0; number < nodes.size(); number++) {
-                if (nodes.get(number) == mostLoaded
-                        && (moved == UNASSIGNED
-                                || count(mostLoaded, number) - count(leastLoaded, number)
-                                        > count(mostLoaded, moved) - count(leastLoaded, moved))) {
-                    moved = number;
-                }
-            }
-            assignShard(nodes, moved, leastLoaded);
-        }
+        // The first round revokes shards and the second assigns them. The actual hand-over is left to move().
+        assignRound(plan, assignRound(plan, shards))
+                .forEach((node, owned) -> owned.forEach(shard -> assignShard(nodes, shard.number(), node)));
     }
 
-    private int leastLoadedNode(List<Integer> nodes, Set<Integer> eligible, int number) {
-        return eligible.stream()
-                .min(Comparator.<Integer>comparingInt(node -> Collections.frequency(nodes, node))
-                        .thenComparingInt(node -> count(node, number)))
-                .orElseThrow();
+    private Map<Integer, Set<Part>> assignRound(Set<Part> plan, Map<Integer, Set<Part>> shards) {
+        Map<Integer, Holder> holders = new HashMap<>();
+        shards.forEach((node, owned) -> holders.put(node, new Holder(true, owned, Set.of())));
+        return StickyAssignor.assign(plan, holders, (node, shard) -> count(node, shard.number()));
     }
 }
