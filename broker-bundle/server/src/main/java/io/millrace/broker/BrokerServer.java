@@ -186,6 +186,9 @@ public final class BrokerServer implements Broker, AutoCloseable {
             if (joining.get() != null) {
                 joining.get().lineage().write(config.data());
             }
+            if (last == null && joining.get() == null) {
+                formation.foundIfRestored();
+            }
             boolean founds = last == null && formation.isForming() && !folder.isJoined();
             checkJoin(config, folder, joining.get() != null || last != null, founds);
             if (joining.get() != null || last != null) {

@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.cluster.Formation;
 import io.millrace.broker.log.LogDirRegistry;
 import io.millrace.broker.log.RestoredLogs;
 import io.millrace.broker.log.file.DurableFile;
@@ -47,6 +48,7 @@ public record RestoreCommand(
         String clusterId = Uuid.randomUuid().toString();
         try (DataFolder directory =
                 DataFolder.open(data, OptionalInt.empty(), () -> new DataFolder.Identity(clusterId, nodeId, false))) {
+            Files.createFile(Formation.restoredMarker(data));
             if (secured) {
                 Files.createFile(SecuredMarker.file(data));
             }

@@ -7,6 +7,7 @@ import io.millrace.broker.cluster.Founding.Step;
 import io.millrace.broker.cluster.Founding.Wait;
 import io.millrace.broker.peer.PeerAuthenticator;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ public final class Formation {
 
     private final List<String> seeds;
     private final FormingMarker marker;
+    private final Path restoredMarker;
     private final PeerAuthenticator authenticator;
     private volatile Obstacle obstacle;
     private Obstacle logged;
@@ -44,6 +46,7 @@ public final class Formation {
     public Formation(List<String> seeds, Path data, PeerAuthenticator authenticator) {
         this.seeds = List.copyOf(seeds);
         this.marker = new FormingMarker(data);
+        this.restoredMarker = restoredMarker(data);
         this.authenticator = authenticator;
     }
 
@@ -136,6 +139,21 @@ public final class Formation {
             pause(reason);
         }
         return Optional.empty();
+    }
+
+    /** The file that marks a data directory as restored from a backup. */
+    public static Path restoredMarker(Path data) {
+        return data.resolve("restored");
+    }
+
+    /**
+     * For a single node. A restored one founds the cluster of its seed list. The empty seeds wait for it, because they
+     * found a cluster only if every seed is empty.
+     */
+    public void foundIfRestored() {
+        if (hasSeedList() && Files.exists(restoredMarker) && !marker.exists()) {
+            marker.create();
+        }
     }
 
     /** Returns whether this node took part in founding its cluster, and has not seen all seeds in it yet. */

@@ -4,6 +4,7 @@ import io.millrace.api.broker.Snapshots;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PendingReplicationFactor;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,13 +33,15 @@ final class PortableMetadata {
             Map<String, String> config = new HashMap<>(topic.config());
             config.keySet().removeAll(NODE_LISTS);
             records.add(new MetadataRecord.TopicCreated(topic.id(), topic.name(), topic.partitions(), 0, config));
-            int fixed =
-                    image.followsNodes(topic) ? 0 : image.partition(topic, 0).establishedReplicaCount();
-            // A restore begins with one replica. Any topic that had more must get them again as nodes join.
-            if (fixed == 1) {
+            if (!image.followsNodes(topic)) {
+                int factor = PendingReplicationFactor.of(image, topic.id())
+                        .orElse(image.partition(topic, 0).establishedReplicaCount());
                 records.add(new MetadataRecord.ReplicationFixed(topic.id()));
+                if (factor > 1) {
+                    records.add(PendingReplicationFactor.set(topic.id(), factor));
+                }
             }
-            topics.put(topic.name(), new Snapshots.Topic(topic.id().toString(), topic.partitions(), fixed));
+            topics.put(topic.name(), new Snapshots.Topic(topic.id().toString(), topic.partitions()));
         }
         MetadataCodec.records(MetadataCodec.encode(0, image)).stream()
                 .filter(PortableMetadata::isPortable)

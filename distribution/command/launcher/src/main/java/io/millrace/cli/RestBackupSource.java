@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Reads snapshots through a node's {@code /backups} routes. */
 record RestBackupSource(Rest rest) implements Source {
@@ -28,11 +27,6 @@ record RestBackupSource(Rest rest) implements Source {
                         number(each, "bytes").longValue()));
             }
         });
-        Map<String, Integer> factors = new TreeMap<>();
-        ((Map<?, ?>) json.get("topics"))
-                .forEach((name, topic) -> factors.put(
-                        (String) name, number(topic, "fixed_replication_factor").intValue()));
-        factors.values().removeIf(factor -> factor == 0);
         List<Manifest.File> files = new ArrayList<>();
         for (Object file : (List<?>) json.get("files")) {
             files.add(new Manifest.File(text(file, "path"), number(file, "size").longValue(), text(file, "sha256")));
@@ -42,7 +36,6 @@ record RestBackupSource(Rest rest) implements Source {
                 text(json, "cluster_id"),
                 (Boolean) json.get("secured"),
                 Base64.getDecoder().decode(text(json, "metadata")),
-                factors,
                 partitions,
                 files);
     }

@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
 final class Restore implements Callable<Integer> {
 
     private static final String COMMAND = "io.millrace.broker.RestoreCommand";
-    private static final int DEFAULT_REPLICATION_FACTOR = 3;
 
     @Parameters(paramLabel = "DIR", description = "The directory of the backup.")
     private Path path;
@@ -66,11 +65,6 @@ final class Restore implements Callable<Integer> {
                         manifest,
                         (metadata, used, offsets) -> complete(
                                 target.resolve("broker"), nodeId, metadata, used, offsets, manifest.secured()));
-        manifest.replicationFactors().forEach((topic, factor) -> {
-            if (factor != 1 && factor != DEFAULT_REPLICATION_FACTOR) {
-                System.err.println("topic " + topic + " had replication factor " + factor + " and now has the default");
-            }
-        });
         Map<String, Object> fields = Backup.fields(manifest);
         fields.put("new_cluster_id", clusterId);
         return output.printResult(

@@ -175,6 +175,7 @@ class BackupIT {
             node.addUser("ann", "");
             succeed("backup", path("backup"), "--data", node.file("data").toString());
         }
+        assertThat(directory.resolve("secured/data/logs/audit.log")).content().contains("POST /backups");
         try (Stream<Path> files = Files.walk(directory.resolve("backup"))) {
             for (Path file : files.toList()) {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))

@@ -30,8 +30,7 @@ public interface Snapshots {
      */
     record Metadata(byte[] records, Map<String, Topic> topics) {}
 
-    /** @param fixedReplicationFactor 0 if the replication factor follows the number of nodes */
-    record Topic(String id, int partitions, int fixedReplicationFactor) {}
+    record Topic(String id, int partitions) {}
 
     /** Opens the log files, so that retention, compaction and deletion no longer affect the snapshot. */
     void prepare(String id) throws IOException;

@@ -103,7 +103,6 @@ public final class BackupResource implements HttpResource {
                             "cluster_id", service(Broker.class).clusterId(),
                             "secured", service(Access.class).isClosed(),
                             "metadata", result.metadata().records(),
-                            "topics", result.metadata().topics(),
                             "partitions", result.partitions(),
                             "files", new NodeFiles(data).list())));
         } catch (IOException | RuntimeException e) {

@@ -124,13 +124,7 @@ public final class BackupRun {
             copyFile(snapshot, file);
         }
         return new Manifest(
-                snapshot.clusterId(),
-                time,
-                snapshot.secured(),
-                metadata,
-                snapshot.replicationFactors(),
-                snapshot.files(),
-                copyLogs(snapshot));
+                snapshot.clusterId(), time, snapshot.secured(), metadata, snapshot.files(), copyLogs(snapshot));
     }
 
     private void copyFile(Snapshot snapshot, Manifest.File file) throws IOException {

@@ -8,24 +8,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The table of contents of a complete backup. It is a text of one entry per line, which begins with the format's
  * version and ends with the SHA-256 of all lines before.
  *
  * @param metadata the SHA-256 of the file with the broker's metadata
- * @param replicationFactors of the topics for which one was chosen, by name
  */
 public record Manifest(
-        String clusterId,
-        Instant time,
-        boolean secured,
-        String metadata,
-        Map<String, Integer> replicationFactors,
-        List<File> files,
-        List<Log> logs) {
+        String clusterId, Instant time, boolean secured, String metadata, List<File> files, List<Log> logs) {
 
     private static final String FORMAT = "millrace-backup ";
     private static final int VERSION = 1;
@@ -87,7 +78,6 @@ public record Manifest(
     byte[] encode() {
         StringBuilder text = new StringBuilder(FORMAT + VERSION + "\n");
         line(text, "cluster", clusterId, time, secured, metadata);
-        new TreeMap<>(replicationFactors).forEach((topic, factor) -> line(text, "replication", topic, factor));
         files.forEach(file -> line(text, "file", file.sha256, file.size, file.path));
         for (Log log : logs) {
             line(text, "log", log.topic, log.topicId, log.partition, log.startOffset, log.endOffset, log.lastCrc);
@@ -129,13 +119,11 @@ public record Manifest(
     }
 
     private static Manifest parse(List<String> lines) {
-        Map<String, Integer> factors = new TreeMap<>();
         List<File> files = new ArrayList<>();
         List<Log> logs = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = line.split(" ", line.startsWith("file ") ? 4 : -1);
             switch (fields[0]) {
-                case "replication" -> factors.put(fields[1], Integer.valueOf(fields[2]));
                 case "file" -> files.add(new File(fields[3], Long.parseLong(fields[2]), fields[1]));
                 case "log" ->
                     logs.add(new Log(
@@ -161,13 +149,7 @@ public record Manifest(
         String[] cluster = lines.getFirst().split(" ", -1);
         require(cluster[4], "[0-9a-f]{64}");
         return new Manifest(
-                cluster[1],
-                Instant.parse(cluster[2]),
-                Boolean.parseBoolean(cluster[3]),
-                cluster[4],
-                factors,
-                files,
-                logs);
+                cluster[1], Instant.parse(cluster[2]), Boolean.parseBoolean(cluster[3]), cluster[4], files, logs);
     }
 
     static String sha256(byte[] bytes) {

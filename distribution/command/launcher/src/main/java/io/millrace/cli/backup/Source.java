@@ -2,7 +2,6 @@ package io.millrace.cli.backup;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 
 /** The running cluster that a backup copies. Thread-safe. */
 public interface Source {
@@ -17,13 +16,11 @@ public interface Source {
         }
     }
 
-    /** @param replicationFactors of the topics for which one was chosen, by name */
     record Snapshot(
             String id,
             String clusterId,
             boolean secured,
             byte[] metadata,
-            Map<String, Integer> replicationFactors,
             List<Partition> partitions,
             List<Manifest.File> files) {}
 

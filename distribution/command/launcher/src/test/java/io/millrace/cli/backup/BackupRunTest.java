@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -53,7 +52,6 @@ class BackupRunTest {
                     clusterId,
                     false,
                     new byte[] {1},
-                    Map.of(),
                     List.of(new Partition(1, "orders", "topic-id", 0, start, end, 1_000)),
                     List.of(new Manifest.File("streams/jobs/a job.json", JOB.length, Manifest.sha256(JOB))));
         }
