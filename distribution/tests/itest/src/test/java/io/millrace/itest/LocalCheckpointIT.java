@@ -117,7 +117,7 @@ class LocalCheckpointIT {
     }
 
     @Test
-    void aJoiningNodeWarmsUpItsShardsBeforeItTakesThemOver() throws Exception {
+    void aNodeWarmsUpShardsBeforeItTakesThemOverAfterAJoinAndForMaintenance() throws Exception {
         CountingJob job = new CountingJob(24_000);
         start();
         CountingJob.install(node, directory, 6);
@@ -133,6 +133,24 @@ class LocalCheckpointIT {
             job.produce(node, 24_000);
             job.assertExact(node);
             assertThat(count(log("second"), "from its checkpoint")).isGreaterThanOrEqualTo(3);
+
+            String first =
+                    node.get("/cluster/nodes").path("nodes").path(0).path("id").asText();
+            assertThat(Millrace.command(CountingJob.LIMIT, "cluster", "maintenance", first, "--url", node.url())
+                            .exitCode())
+                    .isZero();
+            second.await("the other shards to move", CountingJob.LIMIT, () -> {
+                job.produce(node, 100);
+                return count(log("second"), "is running: 1 tasks") >= 6;
+            });
+            job.assertExact(node);
+            for (int partition = 0; partition < 6; partition++) {
+                assertThat(log("second"))
+                        .containsSubsequence(
+                                "warming up the state of shard " + (partition + 1),
+                                CountingJob.CHANGELOG + "-" + partition + " from its checkpoint",
+                                "shard " + (partition + 1) + " of 6, is running");
+            }
             assertThat(log("second")).doesNotContain("discarding", "cannot warm up");
         }
     }
