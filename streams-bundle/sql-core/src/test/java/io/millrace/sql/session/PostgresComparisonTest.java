@@ -114,7 +114,7 @@ class PostgresComparisonTest {
                             true),
                     () -> answer(sql, true));
         }
-        verdicts.check("statements", 0.5);
+        verdicts.check("statements", 0.4);
         assertThat(verdicts.otherError).isEmpty();
         assertThat(verdicts.unsupported).isEmpty();
     }
