@@ -39,6 +39,8 @@ public final class ClusterPool {
                 own.putAll(nodes.brokerNodes().get(id).propertyOverrides());
             }
             own.keySet().removeIf(IRRELEVANT.asMatchPredicate());
+            // The tests of Kafka Streams set 0, which Millrace rejects.
+            own.replace("group.min.session.timeout.ms", "0", "1");
             settings.add(own);
         }
         for (ExternalCluster idle : IDLE) {
