@@ -50,6 +50,9 @@ final class KafkaPeer implements AutoCloseable {
                 transaction.state.log.num.partitions=1
                 transaction.state.log.replication.factor=1
                 transaction.state.log.min.isr=1
+                share.coordinator.state.topic.num.partitions=4
+                share.coordinator.state.topic.replication.factor=1
+                share.coordinator.state.topic.min.isr=1
                 log.cleaner.backoff.ms=200
                 log.cleaner.dedupe.buffer.size=10485760
                 """.formatted(peer.port, controller, peer.data()));
