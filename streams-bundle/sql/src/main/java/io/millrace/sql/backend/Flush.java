@@ -17,6 +17,7 @@ import io.millrace.sql.postgres.SourceDatabase;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ record Flush(Resources resources, Execution execution) {
         Catalog catalog = resources.catalog.read();
         try {
             flush(catalog, catalog.owner(name).stream().toList());
-        } catch (SqlException | KafkaException e) {
+        } catch (SqlException | KafkaException | UncheckedIOException e) {
             execution.notice("materialized view " + name + " is created, but not complete yet: " + e.getMessage());
         }
     }

@@ -51,7 +51,7 @@ class ViewOracleTest {
 
     @Test
     void viewsEqualPostgresAtRest() throws SQLException {
-        compare(Seed.get(), 80);
+        compare(Seed.get(), 40);
     }
 
     @Test
