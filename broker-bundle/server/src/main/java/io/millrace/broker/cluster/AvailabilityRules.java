@@ -44,16 +44,13 @@ record AvailabilityRules(int node, ClusterImage image, List<Member> members, int
     /** Returns what stopping the node would make unavailable now, but not once the other nodes are healthy. */
     Optional<Obstacle> stopRisk() {
         List<Member> voters = voters();
-        if (isVoter() && voters.size() < targetVoters) {
-            return Optional.of(Obstacle.of("the metadata quorum is still adding a voter"));
-        }
         List<Integer> down = voters.stream()
                 .map(Member::node)
                 .filter(voter -> voter != node && !image.nodes().isLive(voter))
                 .toList();
-        if (isVoter() && !down.isEmpty() && voters.size() - down.size() - 1 <= voters.size() / 2) {
-            return Optional.of(
-                    Obstacle.of("the metadata quorum would lose its majority, because these voters are down: " + down));
+        if (isVoter() && targetVoters > 1 && voters.size() - down.size() - 1 <= voters.size() / 2) {
+            return Optional.of(Obstacle.of("the metadata quorum would lose its majority, because "
+                    + (down.isEmpty() ? "it is still adding a voter" : "these voters are down: " + down)));
         }
         return partitions(
                 "%s would fall below min.insync.replicas",

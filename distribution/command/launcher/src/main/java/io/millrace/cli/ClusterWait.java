@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
 final class ClusterWait implements Callable<Integer> {
 
     private static final long POLL_MILLIS = 500;
+    private static final long LAUNCH_MILLIS = 5_000;
     private static final int MIN_RESPONSE_MILLIS = 5_000;
     private static final int UNAVAILABLE = 503;
 
@@ -69,7 +70,9 @@ final class ClusterWait implements Callable<Integer> {
             } catch (IOException e) {
                 boolean isUnsafe = e instanceof Target.StillStarting
                         || (e instanceof Rest.Refusal refusal && refusal.status() == UNAVAILABLE);
-                if (!isUnsafe && (left <= 0 || !isNoResponse(e))) {
+                // A service manager returns before the new process has locked its data directory.
+                boolean mayBeLaunching = !(e instanceof Rest.Refusal) && limit - left < LAUNCH_MILLIS;
+                if (!isUnsafe && (left <= 0 || !(mayBeLaunching || isNoResponse(e)))) {
                     throw e;
                 }
                 reason = e.getMessage();
