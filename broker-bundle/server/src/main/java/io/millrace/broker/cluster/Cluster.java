@@ -392,7 +392,11 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     private SeedState seedState() {
         return missingMajority()
                 .<SeedState>map(diagnosis -> new SeedState.Leaderless(lineage.clusterId(), diagnosis))
-                .orElseGet(() -> new SeedState.Joinable(lineage.clusterId(), joinAddress()));
+                .orElseGet(() -> new SeedState.Joinable(lineage.clusterId(), joinAddress(), isForming()));
+    }
+
+    private boolean isForming() {
+        return new FormingMarker(identity.quorumDirectory().getParent()).exists();
     }
 
     private JoinInfo joinInfo(ClusterNode current, Optional<JoinRequest> request) throws PeerRejectedException {
@@ -400,8 +404,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         if (request.isPresent() && !current.quorum().isLeader()) {
             throw new PeerRejectedException("it is not the leader of the metadata quorum");
         }
-        if (request.filter(asking -> !asking.isSeed()).isPresent()
-                && new FormingMarker(identity.quorumDirectory().getParent()).exists()) {
+        if (request.filter(asking -> !asking.isSeed()).isPresent() && isForming()) {
             throw new PeerRejectedException("the new cluster admits other nodes once all its seed nodes have joined");
         }
         int free = nodeIds.assign(

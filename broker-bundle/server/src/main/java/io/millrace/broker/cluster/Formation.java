@@ -5,6 +5,7 @@ import io.millrace.broker.cluster.Founding.Found;
 import io.millrace.broker.cluster.Founding.Join;
 import io.millrace.broker.cluster.Founding.Step;
 import io.millrace.broker.cluster.Founding.Wait;
+import io.millrace.broker.cluster.SeedState.Joinable;
 import io.millrace.broker.peer.PeerAuthenticator;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -71,7 +72,6 @@ public final class Formation {
             return Optional.of(join());
         }
         try {
-            boolean isNewCluster = false;
             while (true) {
                 Founding founding;
                 Step step;
@@ -88,15 +88,11 @@ public final class Formation {
                     marker.create();
                     return Optional.empty();
                 }
-                isNewCluster |= founding.sawEmptyFounder();
                 Optional<ClusterJoin> joined = tryJoin(new JoinRequest(
                         advertised,
                         founding.position().orElse(seeds.size()) + 1,
                         founding.position().isPresent()));
                 if (joined.isPresent()) {
-                    if (isNewCluster) {
-                        marker.create();
-                    }
                     return joined;
                 }
             }
@@ -129,9 +125,14 @@ public final class Formation {
     /** Pauses before it returns empty. */
     private Optional<ClusterJoin> tryJoin(JoinRequest request) throws InterruptedException {
         Step step = Founding.locate(SeedProbe.round(seeds, authenticator));
-        if (step instanceof Join(String leader)) {
+        if (step instanceof Join(Joinable member)) {
             try {
-                return Optional.of(ClusterJoin.request(leader, leader, request.bytes(), authenticator));
+                ClusterJoin joined =
+                        ClusterJoin.request(member.leader(), member.leader(), request.bytes(), authenticator);
+                if (member.isForming()) {
+                    marker.create();
+                }
+                return Optional.of(joined);
             } catch (IllegalStateException e) {
                 pause(new Obstacle("the cluster has not admitted this node yet", e.getMessage()));
             }

@@ -33,8 +33,8 @@ final class Founding {
     /** This node creates the cluster. */
     record Found() implements Step {}
 
-    /** @param leader the peer address that accepts join requests */
-    record Join(String leader) implements Step {}
+    /** @param member the state of a seed that belongs to the cluster */
+    record Join(Joinable member) implements Step {}
 
     record Wait(Obstacle reason) implements Step {}
 
@@ -44,7 +44,6 @@ final class Founding {
     private Map<String, String> confirmed = Map.of();
 
     private OptionalInt position = OptionalInt.empty();
-    private boolean sawEmptyFounder;
 
     /**
      * @param seeds sorted
@@ -62,7 +61,6 @@ final class Founding {
                         && empty.token().equals(token))
                 .findFirst()
                 .ifPresent(index -> position = OptionalInt.of(index));
-        sawEmptyFounder |= round.get(seeds.getFirst()) instanceof Empty;
         Map<String, String> previous = confirmed;
         confirmed = Map.of();
         if (round.values().stream().anyMatch(state -> state instanceof Joinable || state instanceof Leaderless)) {
@@ -91,11 +89,6 @@ final class Founding {
         return position;
     }
 
-    /** Returns whether a cluster that this node joins may have been founded just now. */
-    boolean sawEmptyFounder() {
-        return sawEmptyFounder;
-    }
-
     /** Finds the cluster to join. Never returns {@link Found}. */
     static Step locate(SortedMap<String, SeedState> round) {
         SortedMap<String, String> seedByCluster = new TreeMap<>();
@@ -115,7 +108,7 @@ final class Founding {
         }
         for (SeedState state : round.values()) {
             if (state instanceof Joinable member) {
-                return new Join(member.leader());
+                return new Join(member);
             }
         }
         for (Map.Entry<String, SeedState> seed : round.entrySet()) {

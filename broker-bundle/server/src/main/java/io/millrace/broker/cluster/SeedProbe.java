@@ -50,7 +50,7 @@ final class SeedProbe {
         } catch (ExecutionException e) {
             if (CallServer.UNKNOWN_CALL.equals(e.getCause().getMessage())) {
                 // A node of an earlier release responds only if it has data.
-                return new SeedState.Joinable("", peer);
+                return new SeedState.Joinable("", peer, false);
             }
             String reason = unreachable(seed, e.getCause()).reason();
             return new SeedState.Unreachable(

@@ -26,8 +26,9 @@ sealed interface SeedState {
      *
      * @param clusterId empty if the node's release does not report it
      * @param leader the peer address that accepts join requests
+     * @param isForming whether the cluster is new, and some seeds may not have joined it yet
      */
-    record Joinable(String clusterId, String leader) implements SeedState {}
+    record Joinable(String clusterId, String leader, boolean isForming) implements SeedState {}
 
     /** A node of a cluster that cannot admit nodes at the moment. */
     record Leaderless(String clusterId, String diagnosis) implements SeedState {}
@@ -39,7 +40,8 @@ sealed interface SeedState {
     default byte[] bytes() {
         List<String> fields = switch (this) {
             case Empty empty -> List.of("empty", empty.token, String.join(",", empty.seeds), empty.claimedBy);
-            case Joinable member -> List.of("joinable", member.clusterId, member.leader);
+            case Joinable member ->
+                List.of("joinable", member.clusterId, member.leader, Boolean.toString(member.isForming));
             case Leaderless member -> List.of("leaderless", member.clusterId, member.diagnosis);
             case Unreachable _ -> throw new IllegalStateException("a node that responds is reachable");
         };
@@ -61,7 +63,7 @@ sealed interface SeedState {
         String kind = in.readUTF();
         return switch (kind) {
             case "empty" -> new Empty(in.readUTF(), List.of(in.readUTF().split(",", -1)), in.readUTF());
-            case "joinable" -> new Joinable(in.readUTF(), in.readUTF());
+            case "joinable" -> new Joinable(in.readUTF(), in.readUTF(), Boolean.parseBoolean(in.readUTF()));
             case "leaderless" -> new Leaderless(in.readUTF(), in.readUTF());
             default -> new Unreachable("it reports the unknown state " + kind + "; run the same release on all nodes");
         };

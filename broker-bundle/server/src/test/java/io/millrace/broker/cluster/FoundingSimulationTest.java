@@ -166,8 +166,8 @@ class FoundingSimulationTest {
             if (step instanceof Found) {
                 node.pending = "cluster-" + ids++;
                 node.phase = Phase.WRITING;
-            } else if (step instanceof Join(String leader)) {
-                node.pending = leader;
+            } else if (step instanceof Join(SeedState.Joinable member)) {
+                node.pending = member.leader();
                 node.phase = node.phase == Phase.LOCATING || defect == Defect.JOIN_WITHOUT_ANOTHER_ROUND
                         ? Phase.REQUESTING
                         : Phase.LOCATING;
@@ -188,7 +188,7 @@ class FoundingSimulationTest {
                     nodes.stream().filter(node -> asked.disk.equals(node.disk)).toList();
             return random.nextInt(10) == 0
                     ? new SeedState.Leaderless(asked.disk, "election")
-                    : new SeedState.Joinable(asked.disk, members.get(random.nextInt(members.size())).address);
+                    : new SeedState.Joinable(asked.disk, members.get(random.nextInt(members.size())).address, false);
         }
 
         boolean reaches(Node one, Node other) {

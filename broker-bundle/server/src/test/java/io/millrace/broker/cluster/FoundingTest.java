@@ -75,7 +75,7 @@ class FoundingTest {
 
     @Test
     void seedsOfTwoClustersAreNotJoined() {
-        assertThat(reason("A", new Joinable("X", "b:9094"), new Joinable("Y", "c:9094"))
+        assertThat(reason("A", new Joinable("X", "b:9094", false), new Joinable("Y", "c:9094", false))
                         .detail())
                 .contains("b:9092 belongs to cluster X", "c:9092 belongs to cluster Y");
     }
