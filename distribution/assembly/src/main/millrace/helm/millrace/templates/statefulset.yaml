@@ -1,6 +1,16 @@
 {{- $name := include "millrace.name" . }}
 {{- $secured := .Values.security.enabled }}
 {{- $scheme := ternary "HTTPS" "HTTP" $secured }}
+{{- /* A decommissioned node refuses to start, so a pod that is ready may still have the only copy of some records. */}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- range $index := untilStep (int .Values.replicas) $running 1 }}
+{{- $pod := printf "%s-%d" $name $index }}
+{{- range lookup "v1" "Pod" $.Release.Namespace $pod | dig "status" "conditions" list }}
+{{- if and (eq .type "Ready") (eq .status "True") }}
+{{- fail (printf "replicas=%d would remove pod %s, which is still in the cluster; run 'millrace cluster decommission' for its node first (docs/kubernetes.md)" (int $.Values.replicas) $pod) }}
+{{- end }}
+{{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

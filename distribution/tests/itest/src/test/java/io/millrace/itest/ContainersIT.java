@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ContainersIT {
 
-    private static final int ADDRESSES = 9;
+    private static final int ADDRESSES = 7;
     /** Any user that is not root. */
     private static final int IMAGE_USER = 10_002;
 
@@ -152,11 +152,29 @@ class ContainersIT {
         publishNames();
         awaitReady(0, 1, 2);
         assertThat(succeeded(pod(2).run("millrace consume orders")).lines()).contains("tea", "cup");
+    }
 
-        startPod(3);
+    @Test
+    void aFourthPodJoinsInItsZoneAndIsDecommissioned() throws Exception {
+        assumeInstalled("helm");
+        network = HostNetwork.create(4, "the Helm chart");
+        release = HelmRelease.render(directory, "replicas=4");
         publishNames();
-        awaitReady(3);
-        assertThat(identity(3)).isEqualTo(identity.replace("node.id=1", "node.id=4"));
+        for (int pod = 3; pod >= 0; pod--) {
+            startPod(pod);
+        }
+        publishNames();
+        awaitReady(0, 1, 2, 3);
+        assertThat(succeeded(pod(0).run("millrace cluster nodes")).lines())
+                .anySatisfy(line -> assertThat(line).startsWith("4 ").contains(release.hostName(3), "zone-0"));
+        succeeded(pod(3).run("millrace produce orders tea"));
+
+        succeeded(pod(0).run("millrace cluster decommission 4"));
+
+        assertThat(running.get(3).process.waitFor()).isZero();
+        assertThat(pod(3).run(words(release.container().path("command"))).output())
+                .contains("was decommissioned");
+        assertThat(succeeded(pod(0).run("millrace consume orders"))).contains("tea");
     }
 
     @Test
