@@ -129,7 +129,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         return start(config, (_, _) -> { });
     }
 
-    /** @param mayWait called at most once, if the start may have to wait for other nodes; its supplier tells any thread what for */
+    /** @param mayWait called at most once, if the start may have to wait for other nodes; its thread-safe supplier returns the reason */
     static BrokerServer start(BrokerConfig config, BiConsumer<Security, Supplier<Optional<Obstacle>>> mayWait) {
         long began = System.nanoTime();
         Clock clock = Clock.systemUTC();

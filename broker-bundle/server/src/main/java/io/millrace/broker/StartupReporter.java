@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells probes and the command line what a cluster node is waiting for. The REST API opens only after the broker has
+ * Reports to probes and the command line what a cluster node is waiting for. The REST API opens only after the broker has
  * started, which may take for ever if other nodes are missing. A start that takes less than a second is not reported.
  */
 final class StartupReporter implements AutoCloseable {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers the health probes for this node. Thread-safe.
+ * Decides the health probes for this node. Thread-safe.
  *
  * <p>A node that has caught up stays ready when a replica later drops out of an ISR. Otherwise one overloaded leader
  * would take all its followers out of service. The node has to catch up again only after it was fenced.

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Tells other nodes that this one is empty, for as long as it is open. It serves the peer protocol at the node's client
+ * Reports to other nodes that this one is empty, for as long as it is open. It serves the peer protocol at the node's client
  * address, because that is the address in the seed list. Thread-safe.
  */
 final class SeedListener implements PeerServer.Host, CallServer.Service, AutoCloseable {

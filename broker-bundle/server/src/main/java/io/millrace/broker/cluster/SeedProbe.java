@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Asks the nodes of a seed list for their state. Host names are resolved anew each time. */
+/** Asks the nodes of a seed list for their state. Host names are resolved each time. */
 final class SeedProbe {
 
     private static final long TIMEOUT_MILLIS = 10_000;

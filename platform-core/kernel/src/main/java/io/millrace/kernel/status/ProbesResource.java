@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
 
-/** The probes for supervisors and load balancers. Each node answers for itself, and a failure says why. */
+/** The probes for supervisors and load balancers. They are never forwarded, and a failure says why. */
 public final class ProbesResource implements HttpResource {
 
     private static final String LIVE = "health/live";
