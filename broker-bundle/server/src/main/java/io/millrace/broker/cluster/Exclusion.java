@@ -25,7 +25,7 @@ public final class Exclusion {
             "this node was decommissioned; to add it to the cluster again, start it with an empty data directory and"
                     + " --join";
 
-    /** Leaves time to tell a client that follows the decommission on this node that it has ended. */
+    /** Leaves time for a client that follows the decommission on this node to see its end. */
     private static final long DECOMMISSION_DELAY_SECONDS = 3;
 
     private final Path file;

@@ -26,7 +26,7 @@ public final class FollowerReads {
     /** Returns the follower from which a consumer should read; empty if that is this node, the leader. */
     public OptionalInt preferred(ClusterImage image, PartitionLog log, String rack, long offset) {
         TopicImage topic = image.topic(log.topicId()).orElse(null);
-        // Only the leader can tell the consumer that an offset is out of range.
+        // Only the leader may report that an offset is out of range.
         if (topic == null
                 || isInRack(image, self, rack)
                 || !log.isOnline()
