@@ -136,13 +136,13 @@ public final class ConnectMeters implements MeterSource {
     public void tell(Meters meters) {
         meters.gauge(CONNECTORS, Tags.NONE, () -> connectors.get().size());
         meters.gauge(TASKS, Tags.NONE, () -> host.running().size()
-                + connectors.get().stream().filter(HostedConnector::isCopy).mapToInt(connector -> connector.runners().size()).sum());
+                + connectors.get().stream().filter(HostedConnector::hasOwnTasks).mapToInt(connector -> connector.runners().size()).sum());
         for (HostedConnector connector : connectors.get()) {
             Tags name = Tags.of("connector", connector.name());
             meters.state(STATE, name, () -> word(connector.status().state()));
             meters.state(CLASS, name, () -> String.valueOf(connector.config().get(ConnectorConfig.CONNECTOR_CLASS)));
             meters.state(TYPE, name, () -> connector.status().type());
-            if (connector.isCopy()) {
+            if (connector.hasOwnTasks()) {
                 for (TaskRunner runner : connector.runners()) {
                     int number = runner.id().task();
                     tell(meters, runner, connector.isSink(), () -> status(connector, number));
@@ -179,7 +179,7 @@ public final class ConnectMeters implements MeterSource {
         for (HostedConnector connector : connectors.get()) {
             shape.add(connector.name());
             shape.add(connector.isSink());
-            if (connector.isCopy()) {
+            if (connector.hasOwnTasks()) {
                 connector.runners().forEach(runner -> shape.add(System.identityHashCode(runner.counters())));
             }
         }

@@ -28,10 +28,15 @@ final class ConnectorHooks {
 
     /** @return empty if the connector's plugin is not installed */
     static Optional<Target> find(HostedConnector connector, Node node) {
+        return find(connector.config(), node);
+    }
+
+    /** @param stored a connector's configuration with unresolved variables */
+    static Optional<Target> find(Map<String, String> stored, Node node) {
         Map<String, String> config = node.settings()
                 .rules()
                 .defaults()
-                .applied(node.variables().resolve(connector.config()).values());
+                .applied(node.variables().resolve(stored).values());
         return node.catalog()
                 .find(
                         Validation.CONNECTORS,

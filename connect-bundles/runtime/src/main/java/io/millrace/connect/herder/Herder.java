@@ -6,7 +6,6 @@ import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.catalog.Isolated;
 import io.millrace.connect.config.ConnectorConfig;
-import io.millrace.connect.config.CopyDefaults;
 import io.millrace.connect.config.Validation;
 import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.TargetState;
@@ -60,6 +59,10 @@ public final class Herder implements AutoCloseable {
         this.host = host;
     }
 
+    TaskHost host() {
+        return host;
+    }
+
     public Node node() {
         return node;
     }
@@ -93,7 +96,7 @@ public final class Herder implements AutoCloseable {
 
     private void reconfigure(HostedConnector existing, Map<String, String> config) {
         String name = existing.name();
-        if (existing.isCopy() == CopyDefaults.isCopy(config)) {
+        if (existing.hasOwnTasks() == LeaderTasks.areRequired(config, node)) {
             existing.config(config);
             inBackground("reconfigure-" + name, () -> existing.startAnew(configs.find(name).map(ConnectorConfigs.Stored::target).orElse(TargetState.STOPPED)));
         } else {
@@ -181,8 +184,8 @@ public final class Herder implements AutoCloseable {
             if (existing != null && !mayExist) {
                 throw new HttpError(409, "Connector " + name + " already exists");
             }
-            if (existing != null && host.isSpread() && CopyDefaults.isCopy(named) != CopyDefaults.isCopy(config(name))) {
-                throw new HttpError(400, "connector " + name + " cannot change to or from a database copy in a group of nodes; delete it first");
+            if (existing != null && host.isSpread() && existing.hasOwnTasks() != LeaderTasks.areRequired(named, node)) {
+                throw new HttpError(400, "connector " + name + " cannot change to or from a database copy or PostgreSQL CDC in a group of nodes; delete it first");
             }
             if (existing != null) {
                 configs.putConfig(name, named);

@@ -6,7 +6,6 @@ import io.millrace.connect.catalog.Isolated;
 import io.millrace.connect.catalog.Kind;
 import io.millrace.connect.catalog.VersionRequirement;
 import io.millrace.connect.config.ConnectorConfig;
-import io.millrace.connect.config.CopyDefaults;
 import io.millrace.connect.config.Validation;
 import io.millrace.connect.config.Variables;
 import io.millrace.connect.store.ConnectorConfigs;
@@ -55,8 +54,7 @@ final class HostedConnector {
         this.operations = new Operations(name);
         this.restarts = new Restarts(node.settings().restarts());
         this.topics = new ActiveTopics(node.statuses(), name);
-        // The tasks of a copy share state, and its status is read where the connector runs.
-        this.execution = new ConnectorExecution(node, configs, CopyDefaults.isCopy(raw) ? null : host, name, topics);
+        this.execution = new ConnectorExecution(node, configs, LeaderTasks.areRequired(raw, node) ? null : host, name, topics);
     }
 
     String name() {
@@ -97,7 +95,7 @@ final class HostedConnector {
     }
 
     /** Whether its tasks are its own, and not the task host's. */
-    boolean isCopy() {
+    boolean hasOwnTasks() {
         return execution.tasks() instanceof TaskGroup;
     }
 

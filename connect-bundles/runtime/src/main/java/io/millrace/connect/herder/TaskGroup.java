@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
-/** The tasks of a database copy, which share state and so all run with their connector; what they counted outlives them. */
+/** Tasks that run with their connector ({@link LeaderTasks}); what they counted outlives them. */
 final class TaskGroup implements Tasks {
 
     private final Node node;

@@ -3,6 +3,7 @@ package io.millrace.connect.herder;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.SharedWork;
 import io.millrace.api.cluster.SharedWork.Part;
+import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.config.ConnectorConfig;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -144,8 +146,12 @@ public final class TaskHost implements AutoCloseable {
         }
         boolean isSpread = work.isSpread();
         Map<String, TaskSet> sets = configs.wanted();
-        // The leader runs the tasks of a copy itself.
+        // The leader runs these tasks itself.
         sets.values().removeIf(set -> set.settings().stream().anyMatch(CopyDefaults::isCopy));
+        sets.keySet()
+                .removeIf(name -> config(name)
+                        .filter(config -> LeaderTasks.areRequired(config, node))
+                        .isPresent());
         if (!isSpread) {
             sets.keySet().retainAll(enabled);
         }
@@ -302,9 +308,28 @@ public final class TaskHost implements AutoCloseable {
 
     /** Asks the other nodes about their tasks, if there can be any. */
     void fetchReports(Duration timeout) throws InterruptedException {
-        if (work.isSpread() && cluster.nodes().size() > 1 && !configs.wanted().isEmpty()) {
+        if (mayHaveRemoteTasks()) {
             reports.fetch(timeout);
         }
+    }
+
+    /** Returns no responses if no task can be on another node. */
+    Collection<HttpAnswer> askOtherNodes(String method, String target, Duration timeout) throws InterruptedException {
+        return mayHaveRemoteTasks() ? reports.ask(method, target, timeout) : List.of();
+    }
+
+    private boolean mayHaveRemoteTasks() {
+        return work.isSpread()
+                && cluster.nodes().size() > 1
+                && !configs.wanted().isEmpty();
+    }
+
+    Node node() {
+        return node;
+    }
+
+    Optional<Map<String, String>> config(String connector) {
+        return configs.find(connector).map(ConnectorConfigs.Stored::config);
     }
 
     /** Returns the reports of this node's tasks as JSON. */

@@ -85,6 +85,13 @@ public final class TaskReports {
         }
     }
 
+    Collection<HttpAnswer> ask(String method, String target, Duration timeout) throws InterruptedException {
+        OtherNodes nodes = otherNodes.get();
+        return nodes == null
+                ? List.of()
+                : nodes.ask(method, target, Map.of(), timeout).values();
+    }
+
     private static void add(int node, HttpAnswer response, Map<TaskId, Report> reports) {
         try {
             if (response.status() == 200) {

@@ -5,11 +5,16 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.connect.herder.ConnectorDetails;
 import io.millrace.connect.herder.TaskHost;
 import io.millrace.connect.herder.TaskReports;
+import io.millrace.connect.store.PlainJson;
 import java.lang.management.PlatformLoggingMXBean;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.connect.errors.ConnectException;
 
 /** The part of Kafka Connect's REST API that each node serves itself: its log levels and the reports of its tasks. */
 public final class NodeRest implements HttpResource, AutoCloseable {
@@ -25,13 +30,37 @@ public final class NodeRest implements HttpResource, AutoCloseable {
         LoggersRest loggers = new LoggersRest(levels, cluster);
         loggers.serve(routes);
         subscription = cluster.onChange(loggers::applyClusterChanges);
-        routes.on("GET", "/" + TaskReports.PATH, (_, _) -> {
-            TaskHost host = tasks.get();
-            if (host == null) {
-                throw new HttpError(503, "the connect runtime is still starting on this node");
+        routes.on(
+                "GET",
+                "/connect-tasks",
+                (_, _) -> HttpAnswer.json(200, started(tasks).encodeReports()));
+        routes.on(
+                "POST",
+                "/connect-tasks/calls",
+                (call, _) -> ConnectorDetails.serve(
+                        started(tasks),
+                        call.parameter("connector")
+                                .orElseThrow(() -> new HttpError(400, "the parameter connector is missing")),
+                        call.parameter("signal").map(NodeRest::signal).orElse(null)));
+    }
+
+    private static TaskHost started(Supplier<TaskHost> tasks) {
+        TaskHost host = tasks.get();
+        if (host == null) {
+            throw new HttpError(503, "the connect runtime is still starting on this node");
+        }
+        return host;
+    }
+
+    private static Map<?, ?> signal(String json) {
+        try {
+            if (PlainJson.read(json.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> signal) {
+                return signal;
             }
-            return HttpAnswer.json(200, host.encodeReports());
-        });
+        } catch (ConnectException e) {
+            throw new HttpError(400, "the parameter signal is " + e.getMessage());
+        }
+        throw new HttpError(400, "the parameter signal must be a JSON object");
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class PlainJson {
     }
 
     /** With keys in the order in which the maps give them. */
-    static byte[] writeAsGiven(Object value) {
+    public static byte[] writeAsGiven(Object value) {
         return write(AS_GIVEN, value);
     }
 

@@ -90,6 +90,16 @@ class ConnectorTasksInClusterIT {
 
     private void assertRestCoversAllNodes(Millrace second, Millrace third) throws Exception {
         awaitProgress(third);
+        String worker = third.get("/connectors/" + SOURCE + "/status")
+                .at("/tasks/0/worker_id")
+                .asText();
+        JsonNode signalled = third.send("POST", "/connectors/" + SOURCE + "/signals", "{\"type\": \"a b+c&d\"}");
+        assertThat(signalled.at("/signal/type").asText()).isEqualTo("a b+c&d");
+        assertThat(nodes)
+                .filteredOn(node -> node.url().endsWith(worker))
+                .extracting(Millrace::pid)
+                .as("a signal reaches the node of the first task")
+                .containsExactly(signalled.path("pid").asLong());
         try (HttpClient http = HttpClient.newHttpClient()) {
             String config = connectors.config("other", "DiarySource", "\"topic\": \"other\"");
             HttpResponse<Void> created = http.send(

@@ -135,6 +135,7 @@ public final class RoutePermissions {
                             "PUT /connectors/*/config/diff",
                             "POST /connectors/*/restart",
                             "POST /connectors/*/signals",
+                            "POST /connect-tasks/calls",
                             "PUT /connectors/*/pause",
                             "PUT /connectors/*/resume",
                             "PUT /connectors/*/stop",

@@ -85,6 +85,11 @@ public final class DiarySource extends SourceConnector {
         return last.isThere("forgets");
     }
 
+    /** Says in which process it is called. */
+    public Map<String, Object> connectorSignal(Map<String, String> settings, Map<String, Object> signal) {
+        return Map.of("pid", ProcessHandle.current().pid(), "signal", signal);
+    }
+
     /** The task. */
     public static final class Counter extends SourceTask {
 
