@@ -71,11 +71,11 @@ class ClusterStatusTest {
                 new Replication(5, Map.of(1, 2, 2, 3), 1, 0, Set.of()), new Lagging("orders", 4, 1, List.of(2)));
         assertThat(statusJson())
                 .isEqualTo("{\"nodes\":["
-                               + "{\"id\":1,\"kafka\":\"node1:9092\",\"http\":\"\",\"live\":true,\"gone_since\":\"\",\"leads\":2,\"duties\":[]},"
-                               + "{\"id\":2,\"kafka\":\"node2:9092\",\"http\":\"10.0.0.2:8083\",\"live\":true,\"gone_since\":\"\",\"leads\":3,"
-                               + "\"duties\":[\"connect\"]}],"
-                               + "\"partitions\":{\"all\":5,\"lacking_replicas\":1,\"without_leader\":0},"
-                               + "\"lagging\":[{\"topic\":\"orders\",\"partition\":4,\"leader\":1,\"not_in_sync\":[2]}]}");
+                        + "{\"id\":1,\"kafka\":\"node1:9092\",\"http\":\"\",\"live\":true,\"gone_since\":\"\",\"leads\":2,\"duties\":[]},"
+                        + "{\"id\":2,\"kafka\":\"node2:9092\",\"http\":\"10.0.0.2:8083\",\"live\":true,\"gone_since\":\"\",\"leads\":3,"
+                        + "\"duties\":[\"connect\"]}],"
+                        + "\"partitions\":{\"all\":5,\"lacking_replicas\":1,\"without_leader\":0},"
+                        + "\"lagging\":[{\"topic\":\"orders\",\"partition\":4,\"leader\":1,\"not_in_sync\":[2]}]}");
         assertThat(status.findings()).isEmpty();
     }
 
@@ -93,8 +93,8 @@ class ClusterStatusTest {
                         "DEGRADED node 2 (node2:9092) is offline since 2026-05-04T12:00:00Z; restart it with its data"
                                 + " directory, or remove it permanently with 'millrace cluster decommission 2'",
                         "DEGRADED 3 of 5 partitions are offline; start node 2, which has their records. To continue"
-                            + " with the running replicas and lose the records that they lack, run 'millrace cluster"
-                            + " elect --unclean'");
+                                + " with the running replicas and lose the records that they lack, run 'millrace cluster"
+                                + " elect --unclean'");
         cluster.setLive(2, true);
         status.recordOfflineNodes();
         assertThat(statusJson()).contains("\"live\":true,\"gone_since\":\"\"");
