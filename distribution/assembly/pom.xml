@@ -79,17 +79,6 @@
             </configuration>
           </execution>
           <execution>
-            <id>lib-sql</id>
-            <phase>prepare-package</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <outputDirectory>${folder}/lib/sql</outputDirectory>
-              <artifactItems>
-                <artifactItem><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
             <id>lib-capture</id>
             <phase>prepare-package</phase>
             <goals><goal>copy-resources</goal></goals>
