@@ -23,7 +23,7 @@ public final class ClusterPool {
     /** Kafka's internal settings, and those that only suit its internal topics to a small cluster. */
     private static final Pattern IRRELEVANT = Pattern.compile(
             ".*\\.(replication\\.factor|min\\.isr)|unstable\\..*"
-                + "|log\\.initial\\.task\\.delay\\.ms|group\\.share\\.persister\\.class\\.name|controlled\\.shutdown\\.enable");
+                    + "|log\\.initial\\.task\\.delay\\.ms|group\\.share\\.persister\\.class\\.name|controlled\\.shutdown\\.enable");
 
     private static final Deque<ExternalCluster> IDLE = new ArrayDeque<>();
 
