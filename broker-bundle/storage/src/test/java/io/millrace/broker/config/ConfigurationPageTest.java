@@ -43,7 +43,7 @@ class ConfigurationPageTest {
 
     private static String keys() throws IOException {
         TreeMap<String, String> rows = new TreeMap<>();
-        for (String bundle : new String[] {"broker-bundle/storage", "connect-bundles/runtime", "platform-core/kernel", "platform-core/schemas"}) {
+        for (String bundle : new String[] {"broker-bundle/storage", "connect-bundles/runtime", "platform-core/kernel", "platform-core/schemas", "streams-bundle/sql"}) {
             load(bundle, "config-keys").forEach((key, declaration) -> {
                 String[] parts = declaration.split("\\|", 3);
                 rows.put(key, row("`" + key + "`" + (BrokerKeys.isDynamic(key) ? " *" : ""), parts[0].strip(), code(parts[1].strip()), parts[2].strip()));

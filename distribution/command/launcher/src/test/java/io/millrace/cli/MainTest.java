@@ -132,7 +132,7 @@ class MainTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "statsu | unknown command statsu; did you mean status?; see millrace --help", "sub | unknown command sub; did you mean consume?",
-        "frobnicate | the commands are acl, capture, cluster, completion, connector, consume, copy, demo,", "plugin instal x.jar | unknown command instal; did you mean install?; see millrace plugin --help",
+        "frobnicate | the commands are acl, backup, capture, cluster, completion, connector, consume, copy, demo,", "plugin instal x.jar | unknown command instal; did you mean install?; see millrace plugin --help",
         "start --lisen=a:1 | unknown option --lisen=a:1; did you mean --listen?", "status --dta x | did you mean --data?"})
     void aMistypedWordIsToldWithTheNearestOne(String typed, String told) {
         assertThat(Main.run(typed.split(" "))).isEqualTo(2);
