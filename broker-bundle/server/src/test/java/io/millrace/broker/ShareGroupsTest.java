@@ -268,12 +268,17 @@ class ShareGroupsTest {
     }
 
     @Test
-    void theStateTopicCannotBeCreatedOrResizedByClients() {
+    void theStateTopicCannotBeCreatedOrResizedByClients() throws Exception {
         assertThatThrownBy(() -> queues.admin
                         .createTopics(List.of(new NewTopic("__share_group_state", 1, (short) 1)))
                         .all()
                         .get())
                 .hasCauseInstanceOf(InvalidTopicException.class);
+        queues.create("first-use");
+        queues.admin
+                .alterShareGroupOffsets("first-use", Map.of(new TopicPartition("first-use", 0), 0L))
+                .all()
+                .get();
         assertThatThrownBy(() -> queues.admin
                         .createPartitions(Map.of("__share_group_state", NewPartitions.increaseTo(9)))
                         .all()

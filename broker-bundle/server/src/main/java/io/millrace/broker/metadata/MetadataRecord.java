@@ -85,6 +85,12 @@ public sealed interface MetadataRecord {
         public int hashCode() {
             return Objects.hash(kind, name, Arrays.hashCode(value));
         }
+
+        /** Omits the value, which may be a credential. */
+        @Override
+        public String toString() {
+            return "ValueSet[" + kind + " " + name + ", " + (value == null ? "deleted" : value.length + " bytes") + "]";
+        }
     }
 
     /** Whoever created the topic chose how many replicas it has, so that does not follow the number of nodes. */
