@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pipelines in SQL on real nodes, with PostgreSQL at both ends and as the judge. */
+@Tag(Suite.SEEDED)
 class SqlIT {
 
     private static final String REVENUE = """

@@ -78,6 +78,7 @@ class RoutesTest {
         assertThat(resources)
                 .as("REST resources; add permissions for the routes of a new one, and list it here")
                 .containsExactly(
+                        "BackupResource",
                         "ClusterJobsResource",
                         "ClusterResource",
                         "ConnectRest",
@@ -85,6 +86,7 @@ class RoutesTest {
                         "LazyRegistry",
                         "LazyResource",
                         "MetricsResource",
+                        "NodeRest",
                         "PageData",
                         "PageFiles",
                         "PerCallerResource",
@@ -92,6 +94,7 @@ class RoutesTest {
                         "ProbesResource",
                         "RestProxy",
                         "SessionResource",
+                        "SqlResource",
                         "StatusResource",
                         "UsersResource",
                         "WaitingResource");
