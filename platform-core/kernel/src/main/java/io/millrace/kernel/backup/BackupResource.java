@@ -51,6 +51,9 @@ public final class BackupResource implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws InterruptedException {
         List<String> path = call.path();
+        if (!call.method().equals("GET") && !call.method().equals("POST")) {
+            throw new HttpError(405, "method " + call.method() + " is not allowed at /backups; use GET or POST");
+        }
         try {
             if (path.size() == 1 && call.method().equals("POST")) {
                 return take();
