@@ -63,27 +63,19 @@ final class AccessTable {
 
     private final SecuredNode node;
     private final Setting setting;
-    private final Map<String, String> names = new HashMap<>(Map.of(
-            "topic",
-            "orders",
-            "group",
-            "billing",
-            "0",
-            "0",
-            "instance",
-            "instance",
-            "absent",
-            "absent",
-            "connector",
-            "absent",
-            "class",
-            "JdbcSinkConnector",
-            "page",
-            "login.html",
-            "setting",
-            "retention.ms",
-            "sha256",
-            "0".repeat(64)));
+    private final Map<String, String> names = new HashMap<>(Map.ofEntries(
+            Map.entry("topic", "orders"),
+            Map.entry("group", "billing"),
+            Map.entry("0", "0"),
+            Map.entry("instance", "instance"),
+            Map.entry("absent", "absent"),
+            Map.entry("connector", "absent"),
+            Map.entry("class", "JdbcSinkConnector"),
+            Map.entry("page", "login.html"),
+            Map.entry("setting", "retention.ms"),
+            Map.entry("release", "release"),
+            Map.entry("records", "records"),
+            Map.entry("sha256", "0".repeat(64))));
 
     /** Creates the users, the topic and the group that the table refers to. */
     AccessTable(SecuredNode node, Setting setting) throws Exception {
