@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +122,7 @@ class JavaClientIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void acknowledgedRecordsSurviveKillNine() throws Exception {
         Path data = folder.resolve("killed");
         List<Future<RecordMetadata>> sent = new ArrayList<>();
