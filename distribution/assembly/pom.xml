@@ -173,6 +173,17 @@
             </configuration>
           </execution>
           <execution>
+            <id>lib-sql</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${folder}/lib/sql</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Start order: the broker's dependencies, the broker, then the bundles that may start while it is already serving. -->
             <id>system-10-core</id>
             <phase>prepare-package</phase>
