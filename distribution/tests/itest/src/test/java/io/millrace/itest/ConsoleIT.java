@@ -70,7 +70,7 @@ class ConsoleIT {
             }
             OtherGroup.join(millrace.kafkaPort(), "workers", "connect");
             browser.click("Consumers");
-            browser.awaitTexts("tbody td:nth-child(2)", "consumer", "connect");
+            browser.awaitTexts("tbody td:nth-child(2)", "consumer (classic)", "connect (classic)");
             browser.click("readers");
             browser.click("Reset offsets");
             browser.await("document.querySelector('dialog td.number') !== null");
