@@ -33,7 +33,8 @@ public final class Rows {
      * rows with schemas works as well.
      *
      * <p>The table is repartitioned by the keys of {@link #serde}, so that it can be joined with any number of
-     * partitions. Its store and its repartition topic are named after the topic.
+     * partitions. Its store and its repartition topic are named after the topic. The store has no cache, so every
+     * change is forwarded.
      *
      * @param keyType the type of the primary key column, or a record with a component for each key column
      * @param rowType a record with the columns to read; a {@code List} component reads a one-dimensional array
@@ -54,7 +55,9 @@ public final class Rows {
                         () -> null,
                         (_, change, previous) -> rowType.cast(change.applyTo(previous, row, topic)),
                         Named.as(topic + "-rows"),
-                        store(topic, keyType, rowType));
+                        // A cache hides a row that is inserted and deleted between two flushes. A foreign-key join
+                        // sees that row, drops the response to an earlier deletion as outdated, and keeps its result.
+                        store(topic, keyType, rowType).withCachingDisabled());
     }
 
     /**
