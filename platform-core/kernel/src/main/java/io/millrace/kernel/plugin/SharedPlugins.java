@@ -74,6 +74,9 @@ public final class SharedPlugins implements HealthCheck {
     /** The number of unpublished local changes, by plugin name. */
     private final Map<String, Integer> unpublished = new ConcurrentHashMap<>();
 
+    /** The number of those that {@link #propagate} is about to publish. Only then does their caller learn the outcome. */
+    private final Map<String, Integer> awaited = new ConcurrentHashMap<>();
+
     private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
     /** Serializes reconciliation, so that no file is downloaded twice. */
     private final ReentrantLock syncLock = new ReentrantLock();
@@ -89,8 +92,9 @@ public final class SharedPlugins implements HealthCheck {
         this.changeLock = changeLock;
     }
 
-    /** Records a local change, so that reconciliation does not revert it. */
+    /** Records a local change, so that reconciliation does not revert it. {@link #propagate} must follow. */
     void markChanged(String name) {
+        awaited.merge(name, 1, Integer::sum);
         unpublished.merge(name, 1, Integer::sum);
     }
 
@@ -103,17 +107,19 @@ public final class SharedPlugins implements HealthCheck {
      */
     List<String> propagate(String name, Operation progress) throws PluginException {
         Cluster cluster = peers.cluster();
-        if (cluster == null) {
-            return List.of();
-        }
         Rollout rollout;
         try {
+            if (cluster == null) {
+                return List.of();
+            }
             rollout = publish(cluster, name);
         } catch (RuntimeException e) {
             LOG.warn("cannot publish the change of plugin {} to the other nodes, will retry: {}", name, e.getMessage());
             return List.of(
                     "not yet published to the other nodes, which will apply the change once a quorum is available: "
                             + e.getMessage());
+        } finally {
+            awaited.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
         }
         try {
             return rollout == null ? syncOthers(cluster, name) : awaitRollout(cluster, name, rollout, progress);
@@ -324,7 +330,7 @@ public final class SharedPlugins implements HealthCheck {
         state.beside().stream().map(StoredPlugin::name).forEach(toPublish::add);
         toPublish.addAll(state.removed());
         toPublish.removeIf(name -> values.containsKey(name) && !unpublished.containsKey(name));
-        boolean retry = false;
+        boolean retry = toPublish.removeIf(awaited::containsKey);
         try {
             Rollouts.announceSupport(cluster, peers.self());
         } catch (RuntimeException e) {
