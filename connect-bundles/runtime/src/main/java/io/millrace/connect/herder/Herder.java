@@ -332,11 +332,24 @@ public final class Herder implements AutoCloseable {
         }
         if (includeTasks && !onlyFailed) {
             connector.restarting();
-            inBackground("restart-" + name, connector::startAnew);
-        } else if (itself || !failed.isEmpty()) {
-            inBackground("restart-" + name, () -> connector.restart(itself, failed));
+            restartInBackground(name, connector, connector::startAnew);
+        } else if (itself) {
+            restartInBackground(name, connector, () -> connector.restart(true, failed));
+        } else if (!failed.isEmpty()) {
+            inBackground("restart-" + name, () -> connector.restart(false, failed));
         }
         return before.restarting(itself, planned);
+    }
+
+    private void restartInBackground(String name, HostedConnector connector, Step restart) {
+        Runnable finished = connector.beginRestart();
+        inBackground("restart-" + name, () -> {
+            try {
+                restart.run();
+            } finally {
+                finished.run();
+            }
+        });
     }
 
     private interface Step {

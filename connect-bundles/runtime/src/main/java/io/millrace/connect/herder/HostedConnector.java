@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,8 @@ final class HostedConnector {
     // Written by operations, read by reports.
     private volatile TargetState target;
     private volatile RunState state = RunState.UNASSIGNED;
+    /** Restarts that were requested and have not finished. The connector is not reported as running until they have. */
+    private final AtomicInteger pendingRestarts = new AtomicInteger();
     private volatile String trace = "";
     private volatile String type = "unknown";
     /** When the last start succeeded, 0 if it has failed since. Of the operations. */
@@ -82,7 +85,7 @@ final class HostedConnector {
     }
 
     Status status() {
-        return new Status(name, state, version(), trace, execution.settingsWarning(), type(), execution.tasks().statuses());
+        return new Status(name, pendingRestarts.get() > 0 && state == RunState.RUNNING ? RunState.RESTARTING : state, version(), trace, execution.settingsWarning(), type(), execution.tasks().statuses());
     }
 
     /** As of now; another start makes others. */
@@ -178,6 +181,12 @@ final class HostedConnector {
         if (state == RunState.RUNNING) {
             state = RunState.RESTARTING;
         }
+    }
+
+    /** Counts a requested restart, and returns what ends it. */
+    Runnable beginRestart() {
+        pendingRestarts.incrementAndGet();
+        return pendingRestarts::decrementAndGet;
     }
 
     /** As {@link #startAnew()}, with another target state. */
