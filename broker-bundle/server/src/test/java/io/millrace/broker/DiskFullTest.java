@@ -7,6 +7,7 @@ import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Producer;
 import io.millrace.api.log.LogWriter;
 import io.millrace.broker.log.TinyDisk;
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +85,7 @@ class DiskFullTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void recordsAreRefusedConsumersGoOnAndWhenThereIsSpaceSoDoProducers() throws Exception {
         int before = 0;
         String patience = "patient" + "y".repeat(50_000);

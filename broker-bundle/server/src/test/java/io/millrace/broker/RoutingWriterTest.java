@@ -135,6 +135,7 @@ class RoutingWriterTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void recordsAreWrittenOnceAndInOrderWhileLeadersMoveAndANodeStops() throws Exception {
         BrokerServer first = start(UNSECURED);
         start(UNSECURED);

@@ -6,6 +6,7 @@ import io.millrace.api.broker.GroupMember;
 import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Producer;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +111,7 @@ class SeveralNodesJoinTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void everyNewTopicIsReplicatedAtOnce() throws Exception {
         BrokerServer first = start(Map.of());
         start(Map.of("cluster.join", first.advertised()));

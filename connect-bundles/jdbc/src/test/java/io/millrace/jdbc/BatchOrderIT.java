@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A batch gives the tables that its records give one after the other. */
 @Tag(Suite.SEEDED)
+@Tag(Suite.COMPAT)
 class BatchOrderIT {
 
     private static final String[] BY_KEY = {"insert.mode", "upsert", "pk.mode", "record_key", "delete.enabled", "true"};

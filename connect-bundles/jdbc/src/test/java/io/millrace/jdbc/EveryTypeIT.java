@@ -2,10 +2,12 @@ package io.millrace.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +43,7 @@ class EveryTypeIT {
     /** The server's log lacks a large value that was not changed. */
     @ParameterizedTest
     @ValueSource(strings = {"bytes", "hex", "base64"})
+    @Tag(Suite.COMPAT)
     void largeBytesAndBitsStayWhenAnotherColumnIsChanged(String form) throws Exception {
         database.execute("CREATE TABLE source (id int PRIMARY KEY, state int, raw bytea, bits bit(64000))");
         database.execute("CREATE TABLE target (LIKE source INCLUDING ALL)");

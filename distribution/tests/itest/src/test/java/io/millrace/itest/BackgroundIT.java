@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +35,7 @@ class BackgroundIT {
     /** Whoever exports the variable has it in every command. */
     @ParameterizedTest
     @MethodSource("waysToAskForJmx")
+    @Tag(Suite.COMPAT)
     void theCommandsThatStartAndStopANodeLeaveItThePortOfItsAgent(Map<String, String> environment) throws Exception {
         Result started = Millrace.commandWith(environment, LIMIT, "start", "--background", "--data", data.toString(), "--listen", "127.0.0.1:0",
                 "--http", "127.0.0.1:0");

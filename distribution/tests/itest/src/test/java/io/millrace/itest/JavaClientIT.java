@@ -85,6 +85,7 @@ class JavaClientIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void offsetsCommitWithTheTransactionThatMadeTheOutput() throws Exception {
         createTopic("java-in");
         createTopic("java-out");

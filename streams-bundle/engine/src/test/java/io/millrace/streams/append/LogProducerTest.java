@@ -242,6 +242,7 @@ class LogProducerTest {
     }
 
     @Test
+    @Tag(Suite.COMPAT)
     void aMissingTopicIsCreatedOnlyIfAutoCreationIsEnabled() throws Exception {
         try (Producer<byte[], byte[]> producer = producer("one", "max.block.ms", "2000")) {
             producer.beginTransaction();
@@ -293,6 +294,7 @@ class LogProducerTest {
     }
 
     @Test
+    @Tag(Suite.COMPAT)
     void recordsAndTheirMetadataMatchThoseOfKafkaProducer() throws Exception {
         long seed = Seed.get();
         System.out.println("seed " + seed);
