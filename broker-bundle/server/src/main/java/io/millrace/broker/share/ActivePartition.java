@@ -121,7 +121,7 @@ final class ActivePartition {
         return change((_, now) -> state.millisUntilDue(now));
     }
 
-    /** Returns a version that is durable only once the share coordinator has confirmed the state anew. */
+    /** Returns a version that is durable only once the share coordinator has confirmed the state again. */
     long touch() {
         return change((_, _) -> state.touch());
     }

@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.DeleteShareGroupOffsetsResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 
-/** Makes a share group without members forget topics. It starts them anew by {@code share.auto.offset.reset}. */
+/** Deletes the offsets of an empty share group. Its next member starts at {@code share.auto.offset.reset}. */
 record DeleteShareGroupOffsets(ShareContext context, GroupCoordinator groups) implements ShareHandler {
 
     @Override

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The counters, errors and warnings of tasks on other nodes, which the status topic does not have. The leader fetches
- * them when somebody asks. Thread-safe.
+ * them on request. Thread-safe.
  */
 public final class TaskReports {
 

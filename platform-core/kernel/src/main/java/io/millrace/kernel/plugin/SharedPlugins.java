@@ -54,7 +54,7 @@ public final class SharedPlugins implements HealthCheck {
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(90);
     /** A change reaches the nodes at slightly different times. */
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
-    /** How long the caller waits for a rolling update, which then goes on without it. Below the clients' timeout. */
+    /** How long the caller waits for a rolling update, which continues without it. Below the clients' timeout. */
     private static final Duration ROLLOUT_WAIT = Duration.ofSeconds(90);
 
     /**

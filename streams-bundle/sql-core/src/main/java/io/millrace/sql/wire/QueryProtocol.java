@@ -52,7 +52,7 @@ final class QueryProtocol implements AutoCloseable {
                 out.notice(text);
                 out.flush();
             } catch (IOException e) {
-                // The statement goes on, and the next write ends the connection.
+                // The statement continues, and the next write ends the connection.
             }
         });
     }
