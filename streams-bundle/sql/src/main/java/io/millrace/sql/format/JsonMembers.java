@@ -14,7 +14,12 @@ import java.util.stream.IntStream;
  */
 final class JsonMembers {
 
+    private static final int REMEMBERED_MEMBERS = 64;
+    private static final int REMEMBERED_NAME_BYTES = 128;
+
     private final byte[][] names;
+    private final byte[][] lastNames = new byte[REMEMBERED_MEMBERS][];
+    private final int[] lastIndexes = new int[REMEMBERED_MEMBERS];
     private final int[] starts;
     private final int[] ends;
     private byte[] json;
@@ -43,7 +48,7 @@ final class JsonMembers {
                 throw malformed();
             }
             int nameEnd = skipString(at);
-            int index = indexOf(at, nameEnd);
+            int index = memberAt(at, nameEnd);
             int start = expect(skipSpace(nameEnd), ':');
             int end = skipValue(start);
             if (index >= 0) {
@@ -76,6 +81,19 @@ final class JsonMembers {
 
     boolean isObject(int index) {
         return starts[index] >= 0 && json[starts[index]] == '{';
+    }
+
+    /** The records of a topic mostly have the same members in the same order. */
+    private int memberAt(int start, int end) {
+        if (count >= REMEMBERED_MEMBERS || end - start > REMEMBERED_NAME_BYTES) {
+            return indexOf(start, end);
+        }
+        byte[] last = lastNames[count];
+        if (last == null || !Arrays.equals(last, 0, last.length, json, start, end)) {
+            lastIndexes[count] = indexOf(start, end);
+            lastNames[count] = Arrays.copyOfRange(json, start, end);
+        }
+        return lastIndexes[count];
     }
 
     private int indexOf(int start, int end) {
@@ -123,15 +141,10 @@ final class JsonMembers {
     }
 
     private int skipString(int start) {
-        byte[] bytes = json;
-        int at = start + 1;
-        while (at < limit) {
-            byte next = bytes[at++];
-            if (next == '"') {
-                return at;
-            }
-            if (next == '\\') {
-                at++;
+        int at = JsonBytes.nextQuoteOrBackslash(json, start + 1, limit);
+        for (; at < limit; at = JsonBytes.nextQuoteOrBackslash(json, at + 2, limit)) {
+            if (json[at] == '"') {
+                return at + 1;
             }
         }
         throw malformed();

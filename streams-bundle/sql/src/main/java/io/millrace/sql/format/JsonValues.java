@@ -122,12 +122,9 @@ final class JsonValues {
 
     /** Reads a string, given the range that includes its quotes. */
     static String string(byte[] json, int start, int end) {
-        for (int at = start + 1; at < end - 1; at++) {
-            if (json[at] == '\\' || json[at] < ' ') {
-                return (String) Jsonb.parse(text(json, start, end)).root();
-            }
-        }
-        return new String(json, start + 1, end - start - 2, ISO_8859_1);
+        return JsonBytes.isPlain(json, start + 1, end - 1)
+                ? new String(json, start + 1, end - start - 2, ISO_8859_1)
+                : (String) Jsonb.parse(text(json, start, end)).root();
     }
 
     private static String text(byte[] json, int start, int end) {

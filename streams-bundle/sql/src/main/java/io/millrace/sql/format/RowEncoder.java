@@ -28,6 +28,7 @@ public final class RowEncoder {
     private static final int MAX_RECORD_BYTES = 1_000_000;
 
     private static final int DIGEST_BYTES = 16;
+    private static final int MAX_LONG_DIGITS = 19;
 
     private final RowFormat format;
     private final byte[][] names;
@@ -112,7 +113,7 @@ public final class RowEncoder {
     private void write(SqlType type, Object value) {
         switch (value) {
             case null -> ascii("null");
-            case Long number when type.isInteger() -> ascii(number.toString());
+            case Long number when type.isInteger() -> integer(number);
             case String text -> string(text);
             case Long micros
             when (type.kind() == SqlType.Kind.TIMESTAMP || type.kind() == SqlType.Kind.TIMESTAMPTZ)
@@ -161,6 +162,18 @@ public final class RowEncoder {
         ascii(zoned ? "Z\"" : "\"");
     }
 
+    private void integer(long number) {
+        if (number < 0) {
+            ascii(Long.toString(number));
+            return;
+        }
+        int width = 1;
+        for (long limit = 10; width < MAX_LONG_DIGITS && number >= limit; limit *= 10) {
+            width++;
+        }
+        digits(number, width);
+    }
+
     private void digits(long number, int width) {
         reserve(width);
         long rest = number;
@@ -173,11 +186,9 @@ public final class RowEncoder {
 
     private void string(String text) {
         byte[] bytes = text.getBytes(UTF_8);
-        for (byte next : bytes) {
-            if ((next & 0xff) < ' ' || next == '"' || next == '\\') {
-                put(Jsonb.quote(text).getBytes(UTF_8));
-                return;
-            }
+        if (JsonBytes.needsEscapes(bytes)) {
+            put(Jsonb.quote(text).getBytes(UTF_8));
+            return;
         }
         put('"');
         put(bytes);
