@@ -6,6 +6,7 @@ import io.millrace.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.stream.IntStream;
 
 /** Bags of rows in a {@link State}, one for each group. Rows are sorted by a prefix that the caller chooses. */
 public record Bags(State state) {
@@ -13,7 +14,12 @@ public record Bags(State state) {
     /** A changelog record holds a row and its key, and must fit into Kafka's default limit of 1 MB. */
     public static final int MAX_ROW_BYTES = 300 << 10;
 
-    private static final byte[] SINGLE = value(1, 0, 0);
+    /** The value of a row with one copy and no matches, by the length of its prefix. Most rows share one of these. */
+    private static final byte[][] SINGLE =
+            IntStream.range(0, 64).mapToObj(length -> value(1, length, 0)).toArray(byte[][]::new);
+
+    /** Where such a value has the length, as a zigzag varint. */
+    private static final int LENGTH_INDEX = 4;
 
     /**
      * The copies of one row.
@@ -73,8 +79,9 @@ public record Bags(State state) {
     }
 
     private static Copies copies(byte[] item, byte[] value) {
-        if (Arrays.equals(value, SINGLE)) {
-            return new Copies(item, 0, 1, 0);
+        int length = (value[LENGTH_INDEX] >> 1) & (SINGLE.length - 1);
+        if (Arrays.equals(value, SINGLE[length])) {
+            return new Copies(item, length, 1, 0);
         }
         Object[] fields = RowCodec.decode(value);
         return new Copies(item, ((Long) fields[1]).intValue(), (Long) fields[0], (Long) fields[2]);
@@ -93,11 +100,13 @@ public record Bags(State state) {
     }
 
     public void put(byte[] group, Copies row) {
-        boolean single = row.count() == 1 && row.prefixLength() == 0 && row.matches() == 0;
+        boolean single = row.count() == 1 && row.prefixLength() < SINGLE.length && row.matches() == 0;
         state.put(
                 group,
                 row.item(),
-                row.count() == 0 ? null : single ? SINGLE : value(row.count(), row.prefixLength(), row.matches()));
+                row.count() == 0
+                        ? null
+                        : single ? SINGLE[row.prefixLength()] : value(row.count(), row.prefixLength(), row.matches()));
     }
 
     /** Returns the first row at or after the prefix, or null. */

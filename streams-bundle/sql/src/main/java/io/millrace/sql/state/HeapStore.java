@@ -1,6 +1,5 @@
 package io.millrace.sql.state;
 
-import io.millrace.sql.type.Bytes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -8,70 +7,77 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** A store on the heap. */
 final class HeapStore implements Store {
 
     static final String FILE = "entries";
-    private static final int ITEM_OVERHEAD = 80;
-    private static final int GROUP_OVERHEAD = 120;
+    private static final int ITEM_OVERHEAD = 64;
+    private static final int GROUP_OVERHEAD = 160;
 
-    private final Map<Bytes, TreeMap<byte[], byte[]>> groups = new HashMap<>();
+    /** What the engine adds to the key and value of a changelog record when it schedules checkpoints. */
+    private static final int RECORD_OVERHEAD = 120;
+
+    private final Map<Key, SortedItems> groups = new HashMap<>();
     private long size;
     private long bytes;
+    private long recordBytes;
+
+    /** Operators often use the same group several times in a row. Its items are null if it has none. */
+    private Key recentGroup = new Key(State.FIRST);
+
+    private SortedItems recentItems;
+
+    private SortedItems items(byte[] group) {
+        if (group != recentGroup.bytes()) {
+            recentGroup = new Key(group);
+            recentItems = groups.get(recentGroup);
+        }
+        return recentItems;
+    }
 
     @Override
     public byte[] get(byte[] group, byte[] item) {
-        TreeMap<byte[], byte[]> items = groups.get(new Bytes(group));
+        SortedItems items = items(group);
         return items == null ? null : items.get(item);
     }
 
     @Override
     public void put(byte[] group, byte[] item, byte[] value) {
-        Bytes name = new Bytes(group);
-        TreeMap<byte[], byte[]> items = groups.get(name);
-        if (items == null) {
-            items = new TreeMap<>(Arrays::compareUnsigned);
-            groups.put(name, items);
+        if (items(group) == null) {
+            if (value == null) {
+                return;
+            }
+            recentItems = new SortedItems();
+            groups.put(recentGroup, recentItems);
             bytes += GROUP_OVERHEAD + group.length;
         }
-        byte[] previous = value == null ? items.remove(item) : items.put(item, value);
-        count(item, previous, -1);
-        count(item, value, 1);
-        if (items.isEmpty()) {
-            groups.remove(name);
+        byte[] previous = value == null ? recentItems.remove(item) : recentItems.put(item, value);
+        count(group, item, previous, -1);
+        count(group, item, value, 1);
+        if (recentItems.isEmpty()) {
+            groups.remove(recentGroup);
+            recentItems = null;
             bytes -= GROUP_OVERHEAD + group.length;
         }
     }
 
-    private void count(byte[] item, byte[] value, long sign) {
+    private void count(byte[] group, byte[] item, byte[] value, long sign) {
         if (value != null) {
             size += sign;
             bytes += sign * (ITEM_OVERHEAD + item.length + value.length);
+            recordBytes += sign * (RECORD_OVERHEAD + Integer.BYTES + group.length + item.length + value.length);
         }
     }
 
     @Override
     public List<State.Entry> page(byte[] group, byte[] from, int limit) {
-        TreeMap<byte[], byte[]> items = groups.get(new Bytes(group));
-        if (items == null) {
-            return List.of();
-        }
-        List<State.Entry> page = new ArrayList<>(Math.min(limit, items.size()));
-        for (Map.Entry<byte[], byte[]> entry : (from.length == 0 ? items : items.tailMap(from)).entrySet()) {
-            page.add(new State.Entry(entry.getKey(), entry.getValue()));
-            if (page.size() == limit) {
-                break;
-            }
-        }
-        return page;
+        SortedItems items = items(group);
+        return items == null ? List.of() : items.page(from, limit);
     }
 
     @Override
@@ -84,8 +90,16 @@ final class HeapStore implements Store {
         return bytes;
     }
 
+    /**
+     * The size of the items as changelog records. With a smaller figure, a state that only grows would be copied whole
+     * after every so many items.
+     */
+    long recordBytes() {
+        return recordBytes;
+    }
+
     void copyTo(Store target) {
-        groups.forEach((group, items) -> items.forEach((item, value) -> target.put(group.value(), item, value)));
+        groups.forEach((group, items) -> items.forEach((item, value) -> target.put(group.bytes(), item, value)));
     }
 
     @Override
@@ -93,11 +107,11 @@ final class HeapStore implements Store {
         try (DataOutputStream out = new DataOutputStream(
                 new BufferedOutputStream(Files.newOutputStream(directory.resolve(FILE)), 1 << 16))) {
             out.writeLong(size);
-            for (Map.Entry<Bytes, TreeMap<byte[], byte[]>> group : groups.entrySet()) {
-                for (Map.Entry<byte[], byte[]> item : group.getValue().entrySet()) {
-                    write(out, Store.key(group.getKey().value(), item.getKey()));
-                    write(out, item.getValue());
-                }
+            for (Map.Entry<Key, SortedItems> group : groups.entrySet()) {
+                group.getValue().forEach((item, value) -> {
+                    write(out, Store.key(group.getKey().bytes(), item));
+                    write(out, value);
+                });
             }
         }
     }
@@ -120,5 +134,6 @@ final class HeapStore implements Store {
     @Override
     public void close() {
         groups.clear();
+        recentItems = null;
     }
 }

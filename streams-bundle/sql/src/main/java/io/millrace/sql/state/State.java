@@ -160,7 +160,7 @@ public final class State implements CheckpointedStore, AutoCloseable {
 
     @Override
     public long copyBytes() {
-        return store instanceof HeapStore heap ? heap.bytes() : 0;
+        return store instanceof HeapStore heap ? heap.recordBytes() : 0;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextFormat;
+import io.millrace.streams.checkpoint.CheckpointSchedule;
 import io.millrace.streams.flow.StoreCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +51,19 @@ class StateTest {
                         .extracting(entry -> SortBytes.time(entry.item()))
                         .isEqualTo(even);
             }
+        }
+    }
+
+    @Test
+    void aStateThatOnlyGrowsIsNotDueForACheckpointByItsSize() {
+        AtomicLong logged = new AtomicLong();
+        try (State state = new State(
+                new StateSpace(directory, Long.MAX_VALUE),
+                (key, value) ->
+                        logged.addAndGet(CheckpointSchedule.RECORD_OVERHEAD_BYTES + key.length + value.length))) {
+            LongStream.range(0, 100).forEach(number -> state.put(GROUP, SortBytes.ofTime(number), new byte[1]));
+
+            assertThat(state.copyBytes()).isEqualTo(logged.get());
         }
     }
 
