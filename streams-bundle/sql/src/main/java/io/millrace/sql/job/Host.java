@@ -15,4 +15,12 @@ public interface Host {
 
     /** Returns why the job's creator may no longer run it, or empty if it may. */
     Optional<String> denial(ViewJob job);
+
+    /**
+     * After how many records of a transaction the watermark moves. A transaction can cover hours of a backlog, and the
+     * state would hold all of their windows.
+     */
+    default int advanceRecords() {
+        return 5_000;
+    }
 }

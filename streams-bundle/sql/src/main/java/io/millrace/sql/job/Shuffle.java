@@ -96,6 +96,10 @@ final class Shuffle implements Operator {
         buffers[partition] = null;
     }
 
+    /** Later stages learn the watermark only after a flush. */
+    @Override
+    public void advance(long watermark) {}
+
     @Override
     public void flush(long watermark) {
         for (int partition = 0; partition < buffers.length; partition++) {

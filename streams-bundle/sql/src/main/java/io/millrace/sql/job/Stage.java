@@ -113,6 +113,11 @@ final class Stage {
         operators.forEach(Operator::initialize);
     }
 
+    void advance(long watermark) {
+        operators.forEach(operator -> operator.advance(watermark));
+        context.setWatermark(watermark);
+    }
+
     void flush(long watermark) {
         operators.forEach(operator -> operator.flush(watermark));
         context.setWatermark(watermark);

@@ -23,6 +23,7 @@ import io.millrace.streams.flow.UnusableCheckpointException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,8 @@ final class ViewTask implements Task {
     /** The stages that this one sends its watermark to. */
     private final int[] laterStages;
 
+    private final int advanceRecords;
+
     private byte[] saved;
     private Shuffle.Progress announced;
     private String metadata = "";
@@ -62,6 +65,7 @@ final class ViewTask implements Task {
     private boolean commitRequested;
     private long now;
     private long processed;
+    private long advancedAt;
     private long lateAtStart;
     private int turn;
 
@@ -116,6 +120,7 @@ final class ViewTask implements Task {
         this.stageNumber = stageNumber;
         this.partition = partition;
         this.output = output;
+        this.advanceRecords = host.advanceRecords();
         this.changelog = job.changelog(stageNumber);
         this.state = new State(host.space(), (key, value) -> output.send(changelog, partition, key, value, now));
         this.context = new Context(state);
@@ -144,14 +149,30 @@ final class ViewTask implements Task {
 
     private void addSources(Input input, RegistryJson registry) {
         List<Dataflow.Step> steps = job.dataflow().steps();
+        Map<Operation.Read, List<Receiver>> shared = new HashMap<>();
         for (int id = 0; id < steps.size(); id++) {
             if (steps.get(id).operation() instanceof Operation.Read read
                     && read.format().topic().equals(input.topic())) {
-                RecordDecoder decoder = new RecordDecoder(read.format(), read.columns(), partition, registry);
-                Receiver out = read.time() < 0 ? stage.receiver(id) : observingTime(read, input, stage.receiver(id));
-                input.readers.add(new SourceOperator(id, decoder, read.format().isAppendOnly(), context, out)::read);
+                // Equal reads decode a record once, unless each has a state of its own.
+                List<Receiver> outs = read.format().isAppendOnly()
+                        ? shared.computeIfAbsent(read, _ -> new ArrayList<>())
+                        : new ArrayList<>();
+                outs.add(read.time() < 0 ? stage.receiver(id) : observingTime(read, input, stage.receiver(id)));
+                if (outs.size() == 1) {
+                    RecordDecoder decoder = new RecordDecoder(read.format(), read.columns(), partition, registry);
+                    input.readers.add(
+                            new SourceOperator(id, decoder, read.format().isAppendOnly(), context, all(outs))::read);
+                }
             }
         }
+    }
+
+    private static Receiver all(List<Receiver> receivers) {
+        return (row, weight) -> {
+            for (int i = 0; i < receivers.size(); i++) {
+                receivers.get(i).accept(row, weight);
+            }
+        };
     }
 
     private Receiver observingTime(Operation.Read read, Input input, Receiver out) {
@@ -269,6 +290,10 @@ final class ViewTask implements Task {
         }
         processed += done;
         readSinceFlush |= done > 0;
+        if (processed - advancedAt >= advanceRecords && watermarks.current() > context.watermark()) {
+            advancedAt = processed;
+            stage.advance(watermarks.current());
+        }
         return done;
     }
 
@@ -289,6 +314,7 @@ final class ViewTask implements Task {
         inputs.forEach(input -> input.flushedPosition = input.position());
         readSinceFlush = false;
         commitRequested = false;
+        advancedAt = processed;
     }
 
     private void announce() {

@@ -1,21 +1,19 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.function.Accumulator;
-import io.millrace.sql.function.Evaluators;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.State;
 import io.millrace.sql.state.Timers;
-import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.Values;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /** GROUP BY. It reads and writes the state of a group once for each batch of changes. */
 public final class AggregateOperator implements Operator {
@@ -34,21 +32,28 @@ public final class AggregateOperator implements Operator {
     private final Bags bags;
     private final Timers timers;
     private final Receiver out;
-    private final UnaryOperator<Object[]> keys;
+    private final Projection keys;
     private final boolean global;
     private final boolean tracksSpellings;
     private final AggregateState[] calls;
     private final List<TimeBound> windows;
     private final boolean emitOnClose;
-    private final Map<Bytes, Group> changed = new LinkedHashMap<>();
+    private final Map<RowKey, Group> changed = new LinkedHashMap<>();
     private int pending;
+
+    /** What the current row adds to each call. */
+    private final Object[][] arguments;
+
+    private final Bags.Copies[] copies;
 
     private final class Group {
         final byte[] encodedKey;
+        final byte[] stateName;
+        final long expiry;
         final Accumulator[] accumulators = new Accumulator[calls.length];
 
-        /** The net changes of the remembered rows, by slot. Null while there are none. */
-        Map<Slotted, Bags.Copies> remembered;
+        /** The net changes of the remembered rows. Null while there are none. */
+        Map<RememberedChange, RememberedChange> remembered;
 
         Object[] key;
         long rows;
@@ -59,7 +64,9 @@ public final class AggregateOperator implements Operator {
         Group(byte[] encodedKey, Object[] key) {
             this.encodedKey = encodedKey;
             this.key = key;
-            byte[] bytes = state.get(name(GROUPS));
+            this.expiry = key == null ? Long.MIN_VALUE : TimeBound.expiry(windows, key);
+            this.stateName = name(GROUPS);
+            byte[] bytes = state.get(stateName);
             Object[] fields = bytes == null ? null : RowCodec.decode(bytes);
             Arrays.setAll(
                     accumulators,
@@ -76,16 +83,18 @@ public final class AggregateOperator implements Operator {
             return State.group(id, slot, encodedKey);
         }
 
-        void remember(int slot, Bags.Copies change) {
+        void remember(RememberedChange change) {
             if (remembered == null) {
                 remembered = new HashMap<>();
             }
-            remembered.merge(new Slotted(slot, new Bytes(change.item())), change, Bags.Copies::plus);
-            pending++;
+            RememberedChange known = remembered.putIfAbsent(change, change);
+            if (known == null) {
+                pending++;
+            } else {
+                known.weight += change.weight;
+            }
         }
     }
-
-    private record Slotted(int slot, Bytes item) {}
 
     /**
      * @param windows     the keys that are window bounds; a group is closed and forgotten once one of them is late
@@ -105,12 +114,14 @@ public final class AggregateOperator implements Operator {
         this.bags = new Bags(state);
         this.timers = new Timers(state, State.group(id, TIMERS));
         this.out = out;
-        this.keys = Evaluators.projection(node.keys());
+        this.keys = new Projection(node.keys());
         this.global = node.keys().isEmpty();
         this.tracksSpellings = retracting && Spelling.varies(node.keys());
         this.calls = node.calls().stream()
                 .map(call -> new AggregateState(call, retracting, state))
                 .toArray(AggregateState[]::new);
+        this.arguments = new Object[calls.length][];
+        this.copies = new Bags.Copies[calls.length];
         this.windows = windows;
         this.emitOnClose = emitOnClose;
     }
@@ -123,85 +134,129 @@ public final class AggregateOperator implements Operator {
     @Override
     public void initialize() {
         if (global) {
-            group(RowCodec.key(new Object[0]), new Object[0]);
+            Object[] key = new Object[0];
+            RowKey name = new RowKey(key);
+            if (!changed.containsKey(name)) {
+                load(name, RowCodec.key(key), key);
+            }
         }
     }
 
-    private Group group(byte[] encodedKey, Object[] key) {
-        Bytes name = new Bytes(encodedKey);
-        Group group = changed.get(name);
-        if (group == null) {
-            group = new Group(encodedKey, key);
-            changed.put(name, group);
-            pending++;
-        }
+    private Group load(RowKey name, byte[] encodedKey, Object[] key) {
+        Group group = new Group(encodedKey, key);
+        changed.put(name, group);
+        pending++;
         return group;
     }
 
     private void add(Object[] row, long weight) {
         Object[] key;
+        RowKey name;
+        Group group;
         byte[] encodedKey;
         Bags.Copies spelling;
-        Object[][] arguments = new Object[calls.length][];
-        Bags.Copies[] copies = new Bags.Copies[calls.length];
         try {
             key = keys.apply(row);
-            encodedKey = Bags.checked(RowCodec.key(key));
+            name = new RowKey(key);
+            group = changed.get(name);
+            encodedKey = group == null ? Bags.checked(RowCodec.key(key)) : null;
             spelling = tracksSpellings ? Bags.Copies.of(key, weight) : null;
             for (int i = 0; i < calls.length; i++) {
                 arguments[i] = calls[i].arguments(row);
-                copies[i] = arguments[i] != null && calls[i].keepsRows() ? calls[i].copies(arguments[i], weight) : null;
+                copies[i] = arguments[i] != null && calls[i].keepsRows() && !isInteger(arguments[i])
+                        ? calls[i].copies(arguments[i], weight)
+                        : null;
             }
         } catch (SqlException e) {
             context.bad(e, weight);
             return;
         }
-        if (TimeBound.expiry(windows, key) < context.watermark()) {
+        // A group leaves the batch before the watermark passes it.
+        if (group == null && TimeBound.expiry(windows, key) < context.watermark()) {
             context.late(weight);
             return;
         }
-        Group group = group(encodedKey, key);
+        group = group != null ? group : load(name, encodedKey, key);
         group.rows += weight;
         if (spelling != null) {
-            group.remember(KEY_SPELLINGS, spelling);
+            group.remember(new RememberedChange(KEY_SPELLINGS, 0, spelling, weight));
         }
         for (int i = 0; i < calls.length; i++) {
-            if (copies[i] != null) {
-                group.remember(FIRST_CALL + i, copies[i]);
+            if (arguments[i] != null && calls[i].keepsRows()) {
+                group.remember(new RememberedChange(
+                        FIRST_CALL + i, copies[i] == null ? (Long) arguments[i][0] : 0, copies[i], weight));
             } else if (arguments[i] != null) {
                 group.accumulators[i].add(arguments[i], weight);
             }
         }
         if (pending >= BATCH) {
-            drain();
+            drain(context.watermark());
         }
+    }
+
+    private static boolean isInteger(Object[] arguments) {
+        return arguments.length == 1 && arguments[0] instanceof Long;
     }
 
     @Override
     public void flush(long watermark) {
-        drain();
+        drain(watermark);
         timers.fire(watermark, this::close);
     }
 
-    private void drain() {
+    /** The groups of open windows stay in the batch if they have nothing to pass on. */
+    @Override
+    public void advance(long watermark) {
+        if (!emitOnClose) {
+            flush(watermark);
+            return;
+        }
+        for (Iterator<Group> groups = changed.values().iterator(); groups.hasNext(); ) {
+            Group group = groups.next();
+            if (group.expiry < watermark) {
+                groups.remove();
+                pending -= 1 + (group.remembered == null ? 0 : group.remembered.size());
+                finish(group, watermark);
+            }
+        }
+        timers.fire(watermark, this::close);
+    }
+
+    private void drain(long watermark) {
         for (Group group : changed.values()) {
-            if (group.remembered != null) {
-                group.remembered.forEach((name, change) -> apply(group, name.slot(), change));
-            }
-            if (!emitOnClose) {
-                emit(group);
-            }
-            store(group);
+            finish(group, watermark);
         }
         changed.clear();
         pending = 0;
     }
 
-    private void apply(Group group, int slot, Bags.Copies change) {
-        if (change.count() != 0 && slot == KEY_SPELLINGS) {
-            bags.add(group.name(slot), change);
-        } else if (change.count() != 0) {
-            calls[slot - FIRST_CALL].add(group.name(slot), group.accumulators[slot - FIRST_CALL], change);
+    private void finish(Group group, long watermark) {
+        // In a backlog, most windows open and close within one batch. They need no state.
+        if (!group.stored && group.remembered == null && group.expiry < watermark) {
+            emit(group);
+            return;
+        }
+        if (group.remembered != null) {
+            group.remembered.keySet().forEach(change -> apply(group, change));
+        }
+        if (!emitOnClose) {
+            emit(group);
+        }
+        store(group);
+    }
+
+    private void apply(Group group, RememberedChange change) {
+        int call = change.slot - FIRST_CALL;
+        if (change.weight == 0) {
+            return;
+        }
+        Bags.Copies net = change.encoded != null
+                ? change.encoded.with(change.weight, 0)
+                : calls[call].copies(new Object[] {change.integer}, change.weight);
+        if (change.slot == KEY_SPELLINGS) {
+            bags.add(group.name(change.slot), net);
+        } else {
+            calls[call].add(group.name(change.slot), group.accumulators[call], net);
         }
     }
 
@@ -237,7 +292,7 @@ public final class AggregateOperator implements Operator {
         }
         for (int i = 0; i < calls.length; i++) {
             result[key.length + i] =
-                    calls[i].result(calls[i].keepsRows() ? group.name(FIRST_CALL + i) : null, group.accumulators[i]);
+                    calls[i].result(calls[i].readsRows() ? group.name(FIRST_CALL + i) : null, group.accumulators[i]);
         }
         if (Values.size(result) > Bags.MAX_ROW_BYTES / 2) {
             Bags.checked(RowCodec.encode(result));
@@ -248,7 +303,7 @@ public final class AggregateOperator implements Operator {
     private void store(Group group) {
         if (group.rows == 0 && !global) {
             if (group.stored) {
-                state.put(group.name(GROUPS), null);
+                state.put(group.stateName, null);
             }
             return;
         }
@@ -260,9 +315,9 @@ public final class AggregateOperator implements Operator {
         for (int i = 0; i < calls.length; i++) {
             fields[FIXED_FIELDS + i] = group.accumulators[i] == null ? null : group.accumulators[i].state();
         }
-        state.put(group.name(GROUPS), RowCodec.encode(fields));
+        state.put(group.stateName, RowCodec.encode(fields));
         if (!group.stored && !windows.isEmpty()) {
-            timers.schedule(TimeBound.expiry(windows, group.key), group.encodedKey);
+            timers.schedule(group.expiry, group.encodedKey);
         }
     }
 

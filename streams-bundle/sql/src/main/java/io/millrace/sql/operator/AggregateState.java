@@ -60,6 +60,11 @@ final class AggregateState {
         return strategy != Strategy.COMPACT;
     }
 
+    /** Whether {@link #result} reads the remembered rows. */
+    boolean readsRows() {
+        return strategy == Strategy.EXTREME || strategy == Strategy.ALL;
+    }
+
     /** Encodes arguments for {@link #add}. */
     Bags.Copies copies(Object[] arguments, long weight) {
         if (strategy == Strategy.EXTREME) {
@@ -73,7 +78,7 @@ final class AggregateState {
 
     /** Returns null if the strategy needs no accumulator. */
     Accumulator accumulator(List<?> stored) {
-        if (strategy == Strategy.EXTREME || strategy == Strategy.ALL) {
+        if (readsRows()) {
             return null;
         }
         Accumulator accumulator = aggregator.create();
@@ -109,7 +114,7 @@ final class AggregateState {
                 .map(Bags.Copies::row);
     }
 
-    /** @param group null unless the call {@link #keepsRows} */
+    /** @param group null unless the call {@link #readsRows} */
     Object result(byte[] group, Accumulator accumulator) {
         return switch (strategy) {
             case COMPACT, DISTINCT -> accumulator.result();

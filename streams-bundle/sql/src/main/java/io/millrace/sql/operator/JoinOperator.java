@@ -13,7 +13,6 @@ import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.UnaryOperator;
 
 /**
  * All kinds of join. It keeps the rows of both sides by join key. Where a row's presence in the result depends on
@@ -35,6 +34,7 @@ public final class JoinOperator implements Operator {
     private final Evaluator residual;
     private final Side left;
     private final Side right;
+    private final DecodedRows decoded = new DecodedRows();
 
     /**
      * @param dependsOnMatch whether the result has a row of this side alone, if it has a match or if it has none
@@ -44,7 +44,7 @@ public final class JoinOperator implements Operator {
      */
     private record Side(
             int slot,
-            UnaryOperator<Object[]> keys,
+            Projection keys,
             int width,
             boolean dependsOnMatch,
             TimeBound time,
@@ -64,7 +64,7 @@ public final class JoinOperator implements Operator {
         JoinInterval times = interval != null ? interval : new JoinInterval(null, null, 0, 0);
         left = new Side(
                 0,
-                Evaluators.projection(node.leftKeys()),
+                new Projection(node.leftKeys()),
                 node.left().width(),
                 kind.preservesLeft() || kind == Plan.JoinKind.SEMI,
                 times.left(),
@@ -73,7 +73,7 @@ public final class JoinOperator implements Operator {
                 interval == null ? 0 : interval.leftLag());
         right = new Side(
                 1,
-                Evaluators.projection(node.rightKeys()),
+                new Projection(node.rightKeys()),
                 node.right().width(),
                 kind.preservesRight(),
                 times.right(),
@@ -136,7 +136,7 @@ public final class JoinOperator implements Operator {
             if (time != null && SortBytes.time(candidate.item()) > TimeBound.plus(time, own.reachForward)) {
                 break;
             }
-            Object[] otherRow = candidate.row();
+            Object[] otherRow = decoded.row(candidate);
             Object[] joined = own == left ? concat(row, otherRow) : concat(otherRow, row);
             if (!matches(joined, weight * candidate.count())) {
                 continue;

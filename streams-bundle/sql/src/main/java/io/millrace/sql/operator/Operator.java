@@ -16,4 +16,9 @@ public interface Operator {
      * sources on, and {@link Context#watermark} changes only afterwards.
      */
     default void flush(long watermark) {}
+
+    /** As {@link #flush}, but between commits. Changes may stay behind if the new watermark cannot make them late. */
+    default void advance(long watermark) {
+        flush(watermark);
+    }
 }

@@ -1,11 +1,9 @@
 package io.millrace.sql.operator;
 
-import io.millrace.sql.function.Evaluators;
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.State;
 import io.millrace.sql.state.Timers;
-import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import java.util.ArrayList;
@@ -14,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * Keeps the rows of each partition in order. After a batch of changes it computes the result of each changed partition
@@ -30,15 +27,17 @@ abstract class PartitionOperator implements Operator {
     final Timers timers;
     final Receiver out;
     private final int id;
-    private final UnaryOperator<Object[]> partition;
+    private final Projection partition;
     private final List<TimeBound> windows;
-    private final Map<Bytes, TreeMap<byte[], Bags.Copies>> changed = new LinkedHashMap<>();
+    private final Map<RowKey, Partition> changed = new LinkedHashMap<>();
     private int pending;
+
+    private record Partition(byte[] key, TreeMap<byte[], Bags.Copies> changes) {}
 
     /** @param windows the partition keys that are window bounds; a partition is forgotten once one of them is late */
     PartitionOperator(int id, List<Expr> partition, List<TimeBound> windows, Context context, Receiver out) {
         this.id = id;
-        this.partition = Evaluators.projection(partition);
+        this.partition = new Projection(partition);
         this.windows = windows;
         this.context = context;
         this.bags = new Bags(context.state());
@@ -59,6 +58,11 @@ abstract class PartitionOperator implements Operator {
         return all;
     }
 
+    /** A row that follows this many others can never be part of the result. At least 1. */
+    long enough() {
+        return Long.MAX_VALUE;
+    }
+
     /** Called when a timer of the partition is due. */
     void onTimer(byte[] key, long watermark) {
         bags.state().clear(group(key));
@@ -75,12 +79,20 @@ abstract class PartitionOperator implements Operator {
 
     void add(Object[] row, long weight) {
         Object[] key;
-        Bytes encodedKey;
+        RowKey name;
+        Partition batch;
+        byte[] encodedKey;
         Bags.Copies change;
         try {
             key = partition.apply(row);
-            encodedKey = new Bytes(Bags.checked(RowCodec.key(key)));
-            change = Bags.Copies.of(order(row), row, weight);
+            name = new RowKey(key);
+            batch = changed.get(name);
+            encodedKey = batch == null ? Bags.checked(RowCodec.key(key)) : null;
+            byte[] order = order(row);
+            if (batch != null && batch.changes.size() >= enough() && follows(order, batch.changes.lastEntry())) {
+                return;
+            }
+            change = Bags.Copies.of(order, row, weight);
         } catch (SqlException e) {
             context.bad(e, weight);
             return;
@@ -90,19 +102,26 @@ abstract class PartitionOperator implements Operator {
             context.late(weight);
             return;
         }
-        TreeMap<byte[], Bags.Copies> changes = changed.get(encodedKey);
-        if (changes == null) {
-            changes = new TreeMap<>(Arrays::compareUnsigned);
-            changed.put(encodedKey, changes);
+        if (batch == null) {
+            batch = new Partition(encodedKey, new TreeMap<>(Arrays::compareUnsigned));
+            changed.put(name, batch);
             if (!windows.isEmpty()) {
-                timers.schedule(expiry, encodedKey.value());
+                timers.schedule(expiry, encodedKey);
             }
         }
-        changes.merge(
+        batch.changes.merge(
                 change.item(), change, (known, more) -> known.count() + more.count() == 0 ? null : known.plus(more));
-        if (++pending >= BATCH) {
+        if (batch.changes.size() > enough()) {
+            batch.changes.pollLastEntry();
+        } else if (++pending >= BATCH) {
             drain();
         }
+    }
+
+    private static boolean follows(byte[] order, Map.Entry<byte[], Bags.Copies> row) {
+        return Arrays.compareUnsigned(
+                        order, 0, order.length, row.getKey(), 0, row.getValue().prefixLength())
+                > 0;
     }
 
     @Override
@@ -112,11 +131,11 @@ abstract class PartitionOperator implements Operator {
     }
 
     private void drain() {
-        changed.forEach((key, changes) -> {
-            if (!changes.isEmpty()) {
-                update(key.value(), changes);
+        for (Partition batch : changed.values()) {
+            if (!batch.changes.isEmpty()) {
+                update(batch.key, batch.changes);
             }
-        });
+        }
         changed.clear();
         pending = 0;
     }
@@ -130,9 +149,13 @@ abstract class PartitionOperator implements Operator {
     }
 
     final void emitDifference(List<Bags.Copies> before, List<Bags.Copies> after) {
+        if (before.isEmpty()) {
+            collect(after, 1, out);
+            return;
+        }
         Map<List<Object>, Long> difference = new LinkedHashMap<>();
-        collect(before, -1, difference);
-        collect(after, 1, difference);
+        collect(before, -1, (row, weight) -> difference.merge(Arrays.asList(row), -weight, Long::sum));
+        collect(after, 1, (row, weight) -> difference.merge(Arrays.asList(row), weight, Long::sum));
         // Retractions come first, so that a key of the result is unique at every moment.
         for (int sign : new int[] {-1, 1}) {
             difference.forEach((row, weight) -> {
@@ -144,9 +167,9 @@ abstract class PartitionOperator implements Operator {
     }
 
     /** {@link #compute} throws before it passes on a row, if at all. */
-    private void collect(List<Bags.Copies> rows, long sign, Map<List<Object>, Long> difference) {
+    private void collect(List<Bags.Copies> rows, long sign, Receiver result) {
         try {
-            compute(rows, (row, weight) -> difference.merge(Arrays.asList(row), sign * weight, Long::sum));
+            compute(rows, result);
         } catch (SqlException e) {
             context.bad(e, sign * rows.stream().mapToLong(Bags.Copies::count).sum());
         }

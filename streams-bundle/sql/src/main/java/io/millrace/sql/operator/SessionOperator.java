@@ -47,10 +47,10 @@ public final class SessionOperator extends PartitionOperator {
         int first = 0;
         for (int i = 0; i < rows.size(); i++) {
             if (i == rows.size() - 1 || time(rows.get(i + 1)) >= end(rows.get(i))) {
+                Long start = DateTimes.checkTimestamp(time(rows.get(first)));
+                Long end = DateTimes.checkTimestamp(end(rows.get(i)));
                 for (Bags.Copies copies : rows.subList(first, i + 1)) {
-                    result.accept(
-                            StatelessOperator.inWindow(copies.row(), time(rows.get(first)), end(rows.get(i))),
-                            copies.count());
+                    result.accept(FixedWindows.inWindow(copies.row(), start, end), copies.count());
                 }
                 first = i + 1;
             }
@@ -73,7 +73,8 @@ public final class SessionOperator extends PartitionOperator {
     @Override
     void update(byte[] key, TreeMap<byte[], Bags.Copies> changes) {
         if (emitOnClose) {
-            changes.values().forEach(change -> bags.add(group(key), change));
+            byte[] group = group(key);
+            changes.values().forEach(change -> bags.add(group, change));
         } else {
             super.update(key, changes);
         }

@@ -3,11 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.function.Evaluator;
 import io.millrace.sql.function.Evaluators;
 import io.millrace.sql.plan.Plan;
-import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.SqlException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -28,9 +24,9 @@ public final class StatelessOperator implements Operator {
                 Evaluator condition = Evaluators.compile(filter.condition());
                 yield map(row -> condition.test(row) ? row : null);
             }
-            case Plan.Project project -> map(Evaluators.projection(project.expressions()));
+            case Plan.Project project -> map(new Projection(project.expressions())::apply);
             case Plan.Expand expand -> flatMap(Evaluators.expander(expand));
-            case Plan.TimeWindow window -> flatMap(row -> windows(window, row));
+            case Plan.TimeWindow window -> new FixedWindows(window, context, out);
             default -> out;
         };
     }
@@ -73,24 +69,5 @@ public final class StatelessOperator implements Operator {
                 context.bad(e, weight);
             }
         };
-    }
-
-    private static List<Object[]> windows(Plan.TimeWindow window, Object[] row) {
-        if (!(row[window.time()] instanceof Long time)) {
-            return List.of();
-        }
-        List<Object[]> rows = new ArrayList<>(1);
-        long last = DateTimes.finite(time) - Math.floorMod(time - window.offset(), window.slide());
-        for (long start = last; start + window.size() > time; start -= window.slide()) {
-            rows.add(inWindow(row, start, start + window.size()));
-        }
-        return rows;
-    }
-
-    static Object[] inWindow(Object[] row, long start, long end) {
-        Object[] result = Arrays.copyOf(row, row.length + 2);
-        result[row.length] = DateTimes.checkTimestamp(start);
-        result[row.length + 1] = DateTimes.checkTimestamp(end);
-        return result;
     }
 }

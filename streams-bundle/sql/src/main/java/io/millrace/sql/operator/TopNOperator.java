@@ -4,8 +4,8 @@ import io.millrace.sql.function.Evaluator;
 import io.millrace.sql.function.Evaluators;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.state.Bags;
+import io.millrace.sql.state.Key;
 import io.millrace.sql.state.SortBytes;
-import io.millrace.sql.type.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +40,11 @@ public final class TopNOperator extends PartitionOperator {
                     node.order().get(i).nullsFirst());
         }
         return bytes.toBytes();
+    }
+
+    @Override
+    long enough() {
+        return retracting || node.ranking() != Plan.Ranking.ROW_NUMBER ? Long.MAX_VALUE : Math.max(1, lastRank);
     }
 
     /** Gives each of the sorted rows the rank of its first copy. */
@@ -102,15 +107,15 @@ public final class TopNOperator extends PartitionOperator {
         }
         byte[] group = group(key);
         List<Bags.Copies> before = relevant(bags.scan(group));
-        Map<Bytes, Bags.Copies> stale = new HashMap<>();
+        Map<Key, Bags.Copies> stale = new HashMap<>();
         for (Bags.Copies copies : before) {
             changes.merge(copies.item(), copies, Bags.Copies::plus);
-            stale.put(new Bytes(copies.item()), copies);
+            stale.put(new Key(copies.item()), copies);
         }
         List<Bags.Copies> after = relevant(changes.values());
         boolean changed = false;
         for (Bags.Copies copies : after) {
-            Bags.Copies stored = stale.remove(new Bytes(copies.item()));
+            Bags.Copies stored = stale.isEmpty() ? null : stale.remove(new Key(copies.item()));
             if (stored == null || stored.count() != copies.count()) {
                 bags.put(group, copies);
                 changed = true;

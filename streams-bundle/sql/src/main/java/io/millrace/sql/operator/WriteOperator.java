@@ -2,8 +2,8 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.format.RowEncoder;
 import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.state.Key;
 import io.millrace.sql.state.State;
-import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ public final class WriteOperator implements Operator {
     private final Context context;
     private final byte[] counts;
     private final BiConsumer<byte[], byte[]> topic;
-    private final Map<Bytes, Change> changes = new LinkedHashMap<>();
+    private final Map<Key, Change> changes = new LinkedHashMap<>();
     private long pendingBytes;
 
     /** The values of one record key before and after a batch; null for none. */
@@ -81,7 +81,7 @@ public final class WriteOperator implements Operator {
 
     private void change(byte[] key, byte[] value, boolean added) {
         changes.merge(
-                new Bytes(key),
+                new Key(key),
                 added ? new Change(null, value) : new Change(value, null),
                 (first, last) -> new Change(first.before, last.after));
         pendingBytes += value.length;
@@ -91,10 +91,13 @@ public final class WriteOperator implements Operator {
     }
 
     @Override
+    public void advance(long watermark) {}
+
+    @Override
     public void flush(long watermark) {
         changes.forEach((key, change) -> {
             if (!Arrays.equals(change.before, change.after)) {
-                topic.accept(key.value(), change.after);
+                topic.accept(key.bytes(), change.after);
             }
         });
         changes.clear();

@@ -67,6 +67,9 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     private long now;
     int kills;
 
+    /** For the tasks that start from now on. */
+    int advanceRecords = Integer.MAX_VALUE;
+
     /** A task, with what survives its death. */
     private final class Slot {
         final String view;
@@ -311,6 +314,11 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     @Override
     public StateSpace space() {
         return space;
+    }
+
+    @Override
+    public int advanceRecords() {
+        return advanceRecords;
     }
 
     @Override

@@ -67,6 +67,7 @@ class ViewOracleTest {
             StateSpace space = new StateSpace(directory.resolve("state"), round % 24 == 22 ? 0 : Long.MAX_VALUE);
             Random random = new Random(new SplittableRandom(seed * 10_000 + round).nextLong());
             try (SimulatedCluster cluster = new SimulatedCluster(random, space)) {
+                cluster.advanceRecords = 1 + round % 3 * 10;
                 compareRound(random, cluster, round % 2 == 0 ? 1 : 6);
                 kills += cluster.kills;
             }

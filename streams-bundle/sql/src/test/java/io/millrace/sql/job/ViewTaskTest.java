@@ -86,6 +86,18 @@ class ViewTaskTest {
     }
 
     @Test
+    void theNumberOfHoppingWindowsVariesIfTheSlideDoesNotDivideTheSize() {
+        cluster.execute(
+                "CREATE MATERIALIZED VIEW v AS SELECT window_start::time, count(*) FROM hop(events, ts, interval"
+                        + " '2 minutes', interval '3 minutes') GROUP BY window_start");
+        event(0, "10:00:59");
+        event(0, "10:01:00");
+        event(0, "10:00:00");
+
+        assertThat(cluster.rows("v")).containsExactly("09:58:00|2", "10:00:00|3");
+    }
+
+    @Test
     void anIdlePartitionHoldsWindowsOpenOnlyForTheTimeout() {
         cluster.execute(COUNTS + " EMIT ON WINDOW CLOSE");
         event(0, "10:00:10");
