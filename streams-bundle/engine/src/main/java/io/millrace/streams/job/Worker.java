@@ -289,8 +289,8 @@ final class Worker {
         }
         // At the first one and whenever their number has doubled, so that a flood does not fill the log.
         if (Long.highestOneBit(late) > progress.late()) {
-            LOG.warn("job {} has dropped {} late records, so results of their windows are incomplete; raise the grace period above the age of "
-                    + "the oldest record in a snapshot or backlog", job, late);
+            LOG.warn("job {} has dropped {} late records, so results of their windows are incomplete; raise the grace period, or the delay of "
+                    + "a view's WATERMARK, above the age of the oldest record in a snapshot or backlog", job, late);
         }
         counters.processed(processed - progress.processed(), late - progress.late(), dropped - progress.dropped());
         Map<TopicPartition, Long> offsets = new HashMap<>();
