@@ -172,7 +172,8 @@ final class SelectBinder {
     private Expr groupKey(Expression expression) {
         return binding.step(expression.position(), () -> {
             boolean input = expression instanceof Expression.Name name
-                    && Scope.field(scope.fields(), name.parts().getLast()) != null;
+                    && (name.parts().size() > 1
+                            || Scope.field(scope.fields(), name.parts().getFirst()) != null);
             int index = input ? -1 : outputColumn(expression, "GROUP BY");
             if (index < 0) {
                 return queries.clause(scope, "GROUP BY").key(expression);
