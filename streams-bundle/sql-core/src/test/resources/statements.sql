@@ -92,3 +92,39 @@ select r = r from (select random() r) x where r >= 0
 select (select (select p.id + q.id) from p q where q.id = 1) from p order by 1
 select now() = current_timestamp, current_date = now()::date, pg_typeof(localtimestamp)::text
 select || 'a'
+select make_timestamptz(2024, 3, 31, 2, 30, 1.5, 'Europe/Berlin'), gcd(1.50, -2), gcd(0.0, 0)
+select interval '-22988429 decade'
+select a.id, count(*) from p a join p b on a.id < b.id group by a.id order by a.id
+
+-- Reports over tables whose columns have the same names
+create table cu (id int primary key, name text, region text, created timestamptz)
+create table o (id int primary key, cu int, name text, amount numeric(8,2), created timestamptz, doc jsonb)
+insert into cu values (1, 'a', 'n', '2024-01-01Z'), (2, 'b', 'n', '2024-02-01Z'), (3, 'c', null, '2024-02-02Z')
+insert into o values (1, 1, 'x', 10, '2024-03-01 10:00Z', '{"t": ["a", "b"], "n": 1}'), (2, 1, 'y', 2.5, '2024-03-02 11:00Z', '{"t": []}'), (3, 2, 'x', null, '2024-04-01Z', null), (4, 9, 'z', 7, '2024-04-03Z', '{"n": 2}')
+select cu.id, cu.name, count(o.id), coalesce(sum(o.amount), 0) total from cu left join o on o.cu = cu.id group by cu.id order by total desc, cu.id
+select cu.name, o.name, max(o.created) from cu join o on o.cu = cu.id group by cu.name, o.name having max(o.created) > min(cu.created) order by cu.name, o.name
+select cu.name, o.name, grouping(cu.name, o.name), count(*) from cu join o on o.cu = cu.id group by rollup (cu.name, o.name) order by 1, 2
+select name from cu join o on o.cu = cu.id group by name
+select cu.name as name from cu join o on o.cu = cu.id order by name
+select date_trunc('month', o.created) created, count(*) from cu join o on o.cu = cu.id group by date_trunc('month', o.created) order by created
+select distinct on (cu.id) cu.id, o.id, o.name from cu join o on o.cu = cu.id order by cu.id, o.created desc
+select id, count(*) from cu full join o using (id) group by id order by id
+select cu.region, sum(sum(o.amount)) over (order by cu.region), round(100.0 * count(*) / sum(count(*)) over (), 1) from cu join o on o.id = cu.id group by cu.region order by 1
+select o.id, rank() over w, lag(o.amount, 1, 0) over w from o join cu on cu.id = o.cu window w as (partition by cu.id order by o.id) order by o.id
+select cu.id, (select count(*) from o where o.cu = cu.id), (select name from o where cu = cu.id order by id limit 1) from cu group by cu.id order by 1
+select cu.id, l.* from cu left join lateral (select o.id, o.name from o where o.cu = cu.id order by o.id desc limit 1) l on true order by cu.id
+select o.id, t from o cross join lateral jsonb_array_elements_text(o.doc -> 't') t order by 1, 2
+select o.doc ->> 'n' n, count(*) from o group by n order by n nulls first
+select (doc ->> 'n')::int + 1, count(*) from o group by doc ->> 'n' order by 1
+select d::date, count(o.id) from generate_series('2024-03-01'::timestamptz, '2024-03-03', '1 day') d left join o on o.created::date = d::date group by d order by d
+select case when amount > 5 then 'big' else 'small' end size, count(*), string_agg(distinct name, ', ' order by name) from o group by 1 order by count(*) desc, size
+select cu.*, count(*) from cu join o on o.cu = cu.id group by cu.id order by cu.id
+select region, count(*) from cu group by region having count(*) > (select count(*) / 4 from o) order by sum(id)
+select id from cu where (id, name) in (select cu, 'a' from o) or id > all (select cu from o where cu < 3) order by id
+with t as (select cu id, sum(amount) total from o group by cu), m as (select avg(total) mean from t) select cu.name, t.total - m.mean from t join cu using (id), m order by 1
+select name from cu union select name from o order by name desc limit 3 offset 1
+select extract(year from o.created)::int y, to_char(o.created, 'YYYY-MM') m, count(distinct o.cu) from o, cu where cu.id = o.cu group by y, m order by y, m
+select cu.id, jsonb_agg(jsonb_build_object('id', o.id, 'name', o.name) order by o.id) filter (where o.id is not null), array_agg(o.name order by o.id) from cu left join o on o.cu = cu.id group by cu.id order by cu.id
+select public_cu.id from cu public_cu where not exists (select from o where o.cu = public_cu.id having count(*) > 0) order by 1
+update o set amount = (select max(id) from cu where cu.id = o.cu) where cu in (select id from cu where region = 'n')
+select o.amount from o order by o.id

@@ -44,6 +44,9 @@ final class Aggregates {
             declarations.add("avg" + result);
             STATISTICS.forEach(name -> declarations.add(name + result));
         }
+        for (String type : List.of("int2", "int4", "int8")) {
+            List.of("bit_and", "bit_or", "bit_xor").forEach(name -> declarations.add(name + "(" + type + ") " + type));
+        }
         for (String type :
                 "int2 int4 int8 numeric float4 float8 oid text bytea date time timestamp timestamptz interval"
                         .split(" ")) {
@@ -98,6 +101,9 @@ final class Aggregates {
         String name = Routines.get(call.function()).name();
         if (collects(call)) {
             return () -> new ListAccumulator(call);
+        }
+        if (name.startsWith("bit_")) {
+            return () -> new BitAccumulator(name);
         }
         if (isExtreme(call)) {
             return () -> new ExtremeAccumulator(name.equals("max") ? 1 : -1);

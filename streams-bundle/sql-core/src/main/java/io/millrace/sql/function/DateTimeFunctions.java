@@ -2,6 +2,7 @@ package io.millrace.sql.function;
 
 import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.Interval;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType.Kind;
 import java.time.LocalDate;
@@ -51,6 +52,17 @@ final class DateTimeFunctions {
         routines.strict(
                 "make_timestamptz(int4,int4,int4,int4,int4,float8,zone) timestamptz",
                 in -> DateTimes.toInstant(makeTimestamp(in), in.zone()));
+        routines.strict(
+                "make_timestamptz(int4,int4,int4,int4,int4,float8,text) timestamptz",
+                in -> DateTimes.toInstant(makeTimestamp(in), namedZone(in.text(6))));
+    }
+
+    /** Here PostgreSQL reads an offset with the sign of ISO 8601, and elsewhere with that of POSIX. */
+    private static ZoneId namedZone(String zone) {
+        if (!zone.matches("[A-Za-z][A-Za-z_/-]*")) {
+            throw SqlException.unsupported("an offset as the time zone of make_timestamptz");
+        }
+        return DateTimes.zone(zone);
     }
 
     private static void dates(Routines routines) {

@@ -22,6 +22,7 @@ final class NumericFunctions {
                 "%,mod" + two,
                 (BigDecimal a, BigDecimal b) -> a.subtract(quotient(a, b).multiply(b)));
         routines.binary("div" + two, NumericFunctions::quotient);
+        routines.binary("gcd" + two, NumericFunctions::gcd);
         routines.binary("power,pow,^" + two, NumericMath::power);
         routines.binary("log" + two, NumericMath::log);
         routines.unary("+" + one, a -> a);
@@ -58,6 +59,12 @@ final class NumericFunctions {
             throw IntegerFunctions.divisionByZero();
         }
         return Numbers.numeric(dividend.divide(divisor, 0, RoundingMode.DOWN));
+    }
+
+    private static BigDecimal gcd(BigDecimal a, BigDecimal b) {
+        int scale = Math.max(a.scale(), b.scale());
+        return new BigDecimal(
+                a.setScale(scale).unscaledValue().gcd(b.setScale(scale).unscaledValue()), scale);
     }
 
     private static BigDecimal round(BigDecimal value, long scale, RoundingMode mode) {

@@ -22,6 +22,8 @@ import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.NamedOid;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.Secrets;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.SqlType.Kind;
 import java.time.Instant;
@@ -150,8 +152,21 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
                 session.backend.execute(binder.command(delete), this);
                 yield Result.done("TRUNCATE TABLE");
             }
+            case Statement.CreateMaterializedView view -> planView(statement, view);
+            case Statement.Explain(Statement.CreateMaterializedView view) -> planView(statement, view);
             default -> session.backend.execute(binder.command(statement), this);
         };
+    }
+
+    /** A plan has no positions, so what the backend cannot maintain is reported at the query. */
+    private Result planView(Statement statement, Statement.CreateMaterializedView view) {
+        try {
+            return session.backend.execute(binder.command(statement), this);
+        } catch (SqlException e) {
+            throw e.state() == SqlState.FEATURE_NOT_SUPPORTED
+                    ? e.at(view.query().position())
+                    : e;
+        }
     }
 
     private static String properties(Relation relation, Column column) {

@@ -39,16 +39,23 @@ public record Interval(int months, int days, long micros) implements Comparable<
         double exactMonths = operation.applyAsDouble(months);
         double exactDays = operation.applyAsDouble(days);
         if (!(Math.abs(exactMonths) < 0x1p31 && Math.abs(exactDays) < 0x1p31)) {
-            throw outOfRange();
+            throw overflow(operation);
         }
         double spareDays = toMicroPrecision((exactMonths - (int) exactMonths) * 30);
         double spareSeconds = toMicroPrecision((exactDays - (int) exactDays + spareDays - (int) spareDays) * 86_400);
         int carried = (int) (spareSeconds / 86_400);
         double time = Math.rint(operation.applyAsDouble((double) micros) + (spareSeconds - carried * 86_400.0) * 1e6);
         if (!(Math.abs(time) < 0x1p63)) {
-            throw outOfRange();
+            throw overflow(operation);
         }
         return of((long) exactMonths, (long) exactDays + carried + (long) spareDays, (long) time);
+    }
+
+    /** Since version 17, PostgreSQL returns an infinite interval for an infinite factor. */
+    private static SqlException overflow(DoubleUnaryOperator operation) {
+        return Double.isInfinite(operation.applyAsDouble(1))
+                ? SqlException.unsupported("an infinite interval")
+                : outOfRange();
     }
 
     private static double toMicroPrecision(double value) {

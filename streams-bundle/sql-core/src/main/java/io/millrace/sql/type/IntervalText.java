@@ -81,7 +81,7 @@ public final class IntervalText {
     }
 
     private Interval result() {
-        return new Interval(Math.toIntExact(months), Math.toIntExact(days), micros);
+        return Interval.of(months, Math.toIntExact(days), micros);
     }
 
     /** Reads the field at the start of the text, and returns its length. */
@@ -150,7 +150,7 @@ public final class IntervalText {
     }
 
     private void addYears(long whole, double fraction, int scale) {
-        months += Math.toIntExact(whole) * 12L * scale + (long) Math.rint(fraction * scale * 12);
+        months += Math.multiplyExact(Math.toIntExact(whole), scale) * 12L + (long) Math.rint(fraction * scale * 12);
     }
 
     private void addDays(long whole, double fraction, int scale) {

@@ -63,7 +63,8 @@ public final class RandomText {
         List<String> forms = (compound ? compounds : constants).get(name);
         String form = forms.get(random.nextInt(forms.size()));
         int below = REFERENCE.matcher(form).matches() && random.nextInt(8) > 0 ? depth : depth - 1;
-        boolean marked = !compound && (compounds.containsKey(name) || form.startsWith("null::"));
+        boolean marked = form.equals("<small>::int2")
+                || (!compound && (compounds.containsKey(name) || form.startsWith("null::")));
         return REFERENCE
                 .matcher(marked ? "«" + form + "»" : form)
                 .replaceAll(reference -> Matcher.quoteReplacement(expand(reference.group(1), below)));

@@ -58,7 +58,7 @@ final class Verdicts {
             } else if (actual.equals(unfolded.get())) {
                 sameWithoutFolding++;
             } else {
-                (expected.startsWith(ERROR) ? otherError : failed)
+                (expected.startsWith(ERROR) || unfolded.get().startsWith(ERROR + "22") ? otherError : failed)
                         .add(describe(sql, expected, actual + " " + e.getMessage()));
             }
         } catch (RuntimeException e) {

@@ -32,7 +32,7 @@ final class RandomViews {
         String query = switch (random.nextInt(8)) {
             case 0 ->
                 "SELECT a, count(*) c, avg(n) m, string_agg(s, ',' ORDER BY s DESC) l, array_agg(DISTINCT b) bs,"
-                        + " bool_and(b > 1) o FROM "
+                        + " bool_and(b > 1) o, bit_and(b - 2) x, bit_xor(b) y FROM "
                         + input + " GROUP BY a";
             case 1 ->
                 "SELECT s, sum(n::int::float8 / 4) f, min(n::float8) g, avg(DISTINCT b) d FROM " + input
