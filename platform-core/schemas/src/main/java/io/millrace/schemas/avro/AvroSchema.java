@@ -123,6 +123,11 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     @Override
+    public Map<String, String> fieldTypes(ByteBuffer payload) {
+        return AvroFieldTypes.of(schema);
+    }
+
+    @Override
     public byte[] encode(JsonNode value, JsonStyle style) {
         byte[] encoded = JsonToAvro.encode(schema, value, style);
         return schema.getType() == Schema.Type.BYTES ? BareBytes.withoutLength(encoded) : encoded;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.schema.JsonStyle;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /** A valid schema with its references resolved. Immutable and thread-safe. */
 public interface ParsedSchema {
@@ -44,6 +45,9 @@ public interface ParsedSchema {
      * @throws InvalidDataException if they were not written with this schema
      */
     JsonNode decode(ByteBuffer payload, JsonStyle style);
+
+    /** See {@link io.millrace.api.schema.RegisteredSchema#fieldTypes}. */
+    Map<String, String> fieldTypes(ByteBuffer payload);
 
     /**
      * Serializes a value to the bytes that follow the schema id of a record.

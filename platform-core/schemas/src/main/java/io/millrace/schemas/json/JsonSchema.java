@@ -84,6 +84,11 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
+    public Map<String, String> fieldTypes(ByteBuffer payload) {
+        return JsonFieldTypes.of(root);
+    }
+
+    @Override
     public byte[] encode(JsonNode value, JsonStyle style) {
         validate(value);
         return Json.bytes(value);

@@ -126,6 +126,11 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public Map<String, String> fieldTypes(ByteBuffer payload) {
+        return ProtobufFieldTypes.of(readMessage(payload).getDescriptorForType());
+    }
+
+    @Override
     public byte[] encode(JsonNode value, JsonStyle style) {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(firstMessage());
         try {

@@ -51,13 +51,16 @@ public final class ColumnInference {
     }
 
     private void addValue(Record record) {
-        Map<String, String> value = members(new String(registry.unframe(RecordField.bytes(record.value())), UTF_8));
+        byte[] bytes = RecordField.bytes(record.value());
+        Map<String, String> value = members(new String(registry.unframe(bytes), UTF_8));
+        String prefix = "";
         Object schema = isWrapper(value) ? Jsonb.parse(value.get("schema")).root() : null;
         value = unwrap(value);
-        if (value.keySet().containsAll(List.of("op", "source", "before", "after"))) {
+        if (isChangeEvent(value)) {
             events++;
+            prefix = "after.";
             schema = fields(schema).get("after");
-            value = members(value.get(value.get("after").startsWith("{") ? "after" : "before"));
+            value = members(value.getOrDefault(isObject(value, "after") ? "after" : "before", "null"));
             if (record.hasKey()) {
                 key.addAll(unwrap(members(new String(registry.unframe(RecordField.bytes(record.key())), UTF_8)))
                         .keySet());
@@ -65,19 +68,48 @@ public final class ColumnInference {
         } else {
             plain++;
         }
-        value.forEach((name, json) -> {
-            if (RecordField.named(name) == null
-                    && !name.isEmpty()
-                    && (types.size() < MAX_COLUMNS || types.containsKey(name))) {
-                types.put(name, merge(types.get(name), typeOf(json)));
+        value.forEach((name, json) -> addField(name, typeOf(json)));
+        for (Map.Entry<String, String> field : new TreeMap<>(registry.fieldTypes(bytes)).entrySet()) {
+            if (field.getKey().startsWith(prefix) && field.getKey().indexOf('.', prefix.length()) < 0) {
+                declareRegistered(field.getKey().substring(prefix.length()), field.getValue());
             }
-        });
+        }
         fields(schema).forEach(this::declare);
         for (Header header : record.headers()) {
             if (header.key().equals(RecordDecoder.TYPES_HEADER) && header.value() != null) {
                 ConnectTypes.pairs(header.value()).forEach(this::encode);
             }
         }
+    }
+
+    /** Protobuf omits the image that an event lacks. */
+    private static boolean isChangeEvent(Map<String, String> value) {
+        return value.keySet().containsAll(List.of("op", "source", "before", "after"))
+                || (value.containsKey("op")
+                        && isObject(value, "source")
+                        && (isObject(value, "before") || isObject(value, "after")));
+    }
+
+    private static boolean isObject(Map<String, String> object, String member) {
+        return object.getOrDefault(member, "").startsWith("{");
+    }
+
+    private void addField(String name, SqlType type) {
+        if (RecordField.named(name) == null
+                && !name.isEmpty()
+                && (types.size() < MAX_COLUMNS || types.containsKey(name))) {
+            types.put(name, merge(types.get(name), type));
+        }
+    }
+
+    /** A field of the schema is a column even if no record has it. Schemas evolve, so the later record decides. */
+    private void declareRegistered(String name, String type) {
+        addField(name, null);
+        String element = type.replace("[]", "");
+        SqlType.named(element)
+                .ifPresentOrElse(
+                        known -> declared.put(name, element.equals(type) ? known : known.arrayOf()),
+                        () -> encode(name, element.substring(element.lastIndexOf('.') + 1)));
     }
 
     private static Map<String, String> members(String json) {

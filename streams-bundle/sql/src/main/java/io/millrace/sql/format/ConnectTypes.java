@@ -13,6 +13,7 @@ import java.net.URLDecoder;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The logical types of Kafka Connect and Debezium. An encoding is the last part of a type's name, as in the header
@@ -30,6 +31,8 @@ public final class ConnectTypes {
     private static final long INFINITY = 9223372036825200000L;
 
     private static final long MINUS_INFINITY = -9223372036832400000L;
+
+    private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
 
     private ConnectTypes() {}
 
@@ -71,6 +74,10 @@ public final class ConnectTypes {
                 case String text
                 when encoding.startsWith("Decimal:") ->
                     decimal(text, Integer.parseInt(encoding.substring("Decimal:".length())));
+                // Protobuf's JSON has 64-bit integers as strings.
+                case String text
+                when name(encoding).contains("Time") && INTEGER.matcher(text).matches() ->
+                    decode(encoding, new BigDecimal(text));
                 case String text when encoding.equals(PADDED) -> text.replaceFirst("(?<! ) ++\\z", "");
                 case Map<?, ?> fields
                 when fields.get("scale") instanceof BigDecimal scale && fields.get("value") instanceof String digits ->

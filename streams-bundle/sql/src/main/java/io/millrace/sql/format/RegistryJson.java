@@ -24,22 +24,32 @@ public final class RegistryJson {
         this.registry = registry;
     }
 
-    /** Returns the bytes themselves unless they start with the id of a registered schema. */
-    byte[] unframe(byte[] bytes) {
+    /** Returns null unless the bytes start with the id of a registered schema. */
+    private RegisteredSchema schemaOf(byte[] bytes) {
         OptionalInt id = bytes == null ? OptionalInt.empty() : WireFormat.schemaId(bytes);
         if (id.isEmpty()) {
-            return bytes;
+            return null;
         }
         if (schemas.size() > MAX_SCHEMAS) {
             schemas.clear();
         }
-        RegisteredSchema schema = schemas.computeIfAbsent(
-                id.getAsInt(), key -> registry.apply(key).orElse(null));
+        return schemas.computeIfAbsent(id.getAsInt(), key -> registry.apply(key).orElse(null));
+    }
+
+    /** See {@link RegisteredSchema#fieldTypes}. Returns none for bytes without a schema. */
+    Map<String, String> fieldTypes(byte[] bytes) {
+        RegisteredSchema schema = schemaOf(bytes);
+        return schema == null ? Map.of() : schema.fieldTypes(bytes);
+    }
+
+    /** Returns the bytes themselves unless they start with the id of a registered schema. */
+    byte[] unframe(byte[] bytes) {
+        RegisteredSchema schema = schemaOf(bytes);
         try {
             return schema == null ? bytes : schema.toJson(bytes, JsonStyle.READABLE);
         } catch (IllegalArgumentException e) {
             throw SqlState.INVALID_BINARY_REPRESENTATION.error(
-                    "it does not match schema " + id.getAsInt() + ": " + e.getMessage());
+                    "it does not match schema " + schema.id() + ": " + e.getMessage());
         }
     }
 }
