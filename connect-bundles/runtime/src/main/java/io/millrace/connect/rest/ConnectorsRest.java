@@ -38,7 +38,7 @@ final class ConnectorsRest {
             herder.delete(path.getFirst());
             return HttpAnswer.empty(204);
         });
-        routes.on("GET", CONNECTOR + "/config", (_, path) -> Json.answer(200, herder.config(path.getFirst())));
+        routes.on("GET", CONNECTOR + "/config", (call, path) -> Json.answer(200, config(call, path.getFirst())));
         routes.taking("PUT", CONNECTOR + "/config", (call, path) -> put(call, path.getFirst()));
         routes.taking("PATCH", CONNECTOR + "/config", (call, path) -> patch(call, path.getFirst()));
         routes.taking("PUT", CONNECTOR + "/config/diff", (call, path) -> diff(call, path.getFirst()));
@@ -117,8 +117,18 @@ final class ConnectorsRest {
         return located(call, wanted);
     }
 
+    /** SQL's FLUSH needs the password of a source's database. */
+    private Map<String, String> config(HttpCall call, String name) {
+        return call.isExternal() ? SqlPasswords.hide(name, herder.config(name)) : herder.config(name);
+    }
+
+    /** Returns the settings with the passwords that the client was not shown. */
+    static Map<String, String> withPasswords(Herder herder, String name, Map<String, String> sent) {
+        return SqlPasswords.applyTo(name) && herder.find(name).isPresent() ? SqlPasswords.restore(name, sent, herder.config(name)) : sent;
+    }
+
     private HttpAnswer put(HttpCall call, String name) throws Exception {
-        boolean made = herder.put(name, Json.strings(Json.body(call.body())), TargetState.STARTED, true);
+        boolean made = herder.put(name, withPasswords(herder, name, Json.strings(Json.body(call.body()))), TargetState.STARTED, true);
         return made ? located(call, name) : Json.answer(200, statuses.info(name));
     }
 
@@ -126,13 +136,13 @@ final class ConnectorsRest {
         if (!Routes.hasBody(call)) {
             herder.config(name);
         }
-        herder.patch(name, Json.strings(Json.body(call.body())));
+        herder.patch(name, withPasswords(herder, name, Json.strings(Json.body(call.body()))));
         return Json.answer(200, statuses.info(name));
     }
 
     private HttpAnswer diff(HttpCall call, String name) throws Exception {
         Map<String, String> now = herder.config(name);
-        Map<String, String> then = Json.strings(Json.body(call.body()));
+        Map<String, String> then = withPasswords(herder, name, Json.strings(Json.body(call.body())));
         then.putIfAbsent(ConnectorConfig.NAME, name);
         return Json.answer(200, herder.validated(then, checked -> ConfigDiff.of(name, now, then, checked)));
     }

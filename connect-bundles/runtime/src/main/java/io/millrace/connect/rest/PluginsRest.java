@@ -94,11 +94,12 @@ final class PluginsRest {
         if (given != null && !shortened(given).endsWith(shortened(name))) {
             throw new HttpError(400, "Included connector type " + given + " does not match request type " + name);
         }
-        Object answer = herder.validated(config, result -> {
+        String connector = config.get(ConnectorConfig.NAME);
+        Object answer = herder.validated(ConnectorsRest.withPasswords(herder, connector, config), result -> {
             List<Object> settings = new ArrayList<>();
             for (Validation.Setting setting : result.settings()) {
                 if (setting.key() == null || !setting.key().internalConfig) {
-                    settings.add(Json.object("definition", setting.key() == null ? null : key(setting.key()), "value", value(setting)));
+                    settings.add(Json.object("definition", setting.key() == null ? null : key(setting.key()), "value", value(connector, setting)));
                 }
             }
             return Json.object("name", result.className(), "error_count", result.errors().size(), "groups", result.groups(), "configs", settings);
@@ -118,7 +119,7 @@ final class PluginsRest {
                 "display_name", key.displayName, "dependents", List.copyOf(key.dependents));
     }
 
-    private static Map<String, Object> value(Validation.Setting setting) {
+    private static Map<String, Object> value(String connector, Validation.Setting setting) {
         ConfigValue value = setting.value();
         ConfigDef.Type type = setting.key() == null ? null : setting.key().type;
         List<String> recommended = new ArrayList<>();
@@ -126,7 +127,8 @@ final class PluginsRest {
             // A list's recommended values are its members.
             recommended.add(text(one, type == ConfigDef.Type.LIST ? ConfigDef.Type.STRING : type));
         }
-        return Json.object("name", value.name(), "value", type == ConfigDef.Type.PASSWORD && value.value() != null ? "[hidden]" : text(value.value(), type),
+        return Json.object("name", value.name(), "value", type == ConfigDef.Type.PASSWORD && value.value() != null ? "[hidden]"
+                : SqlPasswords.hide(connector, value.name(), text(value.value(), type)),
                 "recommended_values", recommended, "errors", List.copyOf(value.errorMessages()), "visible", value.visible());
     }
 

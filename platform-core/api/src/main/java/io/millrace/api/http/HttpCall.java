@@ -20,6 +20,12 @@ public record HttpCall(String method, List<String> path, Map<String, List<String
     public static final String CALLER = "millrace-caller";
     public static final String CLIENT = "millrace-client";
     public static final String BASE_URL = "millrace-base-url";
+    public static final String EXTERNAL = "millrace-external";
+
+    /** Whether a client sent the request, to this node or to one that forwarded it, and not the platform itself. */
+    public boolean isExternal() {
+        return headers.containsKey(EXTERNAL);
+    }
 
     /** Who asks, as access rules have it, such as {@code User:ann}; empty where nobody has to log in, and for the platform itself. */
     public Optional<String> caller() {

@@ -235,6 +235,10 @@ public final class HttpListener implements AutoCloseable {
                 headers.put(HttpCall.CLIENT, host);
                 headers.remove(HttpCall.CALLER);
                 door.entrance().authorize(right, target.path(), target.query(), headers, host).ifPresent(caller -> headers.put(HttpCall.CALLER, caller));
+                // Without authentication, only its own header tells a node from a client.
+                if (headers.containsKey(HttpCall.CALLER) || !headers.containsKey("millrace-node")) {
+                    headers.put(HttpCall.EXTERNAL, "true");
+                }
             }
             HttpResource resource = router.route(target.path(), browses(method, headers))
                     .orElseThrow(() -> nothingAt("/" + String.join("/", target.path())));

@@ -30,7 +30,8 @@ final class RequestForwarder {
             "cookie",
             "if-match",
             "if-none-match",
-            "user-agent");
+            "user-agent",
+            HttpCall.EXTERNAL);
     /** Response headers that each server sets itself. */
     private static final Set<String> HOP_HEADERS =
             Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
