@@ -1,6 +1,7 @@
 package io.millrace.remote.log;
 
-import java.util.List;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,11 +21,24 @@ final class TopicMetadataCache {
     private static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int TIMEOUT_SECONDS = 30;
 
-    /** @param topic empty if the topic does not exist */
-    private record Entry(Optional<TopicDescription> topic, long fetchedNanos) {}
+    /** A request for one topic, which all callers share while it is under way and until it expires. */
+    private static final class Entry {
+        final KafkaFuture<TopicDescription> response;
+        final long requestedNanos = System.nanoTime();
+        volatile boolean used;
+
+        Entry(KafkaFuture<TopicDescription> response) {
+            this.response = response;
+        }
+
+        boolean isExpired() {
+            return response.isDone() && System.nanoTime() - requestedNanos > TTL_NANOS;
+        }
+    }
 
     private final Admin admin;
     private final Map<String, Entry> topics = new ConcurrentHashMap<>();
+    private final Object refreshLock = new Object();
     /** Null until first requested. Guarded by the monitor, as is the time of the fetch. */
     private Set<String> names;
 
@@ -37,11 +51,41 @@ final class TopicMetadataCache {
     /** @throws KafkaException if the metadata request fails */
     Optional<TopicDescription> find(String topic) {
         Entry entry = topics.get(topic);
-        if (entry == null || System.nanoTime() - entry.fetchedNanos() > TTL_NANOS) {
-            entry = new Entry(describe(topic), System.nanoTime());
-            topics.put(topic, entry);
+        if (entry == null || entry.isExpired()) {
+            entry = refresh(topic);
         }
-        return entry.topic();
+        entry.used = true;
+        try {
+            return Optional.of(await(entry.response, "topic " + topic));
+        } catch (KafkaException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return Optional.empty();
+            }
+            topics.remove(topic, entry);
+            throw e;
+        }
+    }
+
+    /** The admin client sends one request at a time, so all expired topics that are still in use share one. */
+    private Entry refresh(String topic) {
+        synchronized (refreshLock) {
+            Entry current = topics.get(topic);
+            if (current != null && !current.isExpired()) {
+                return current;
+            }
+            Set<String> wanted = new HashSet<>(Set.of(topic));
+            topics.forEach((name, entry) -> {
+                if (entry.isExpired() && topics.remove(name, entry) && entry.used) {
+                    wanted.add(name);
+                }
+            });
+            Map<String, Entry> requested = new HashMap<>();
+            admin.describeTopics(wanted)
+                    .topicNameValues()
+                    .forEach((name, response) -> requested.put(name, new Entry(response)));
+            topics.putAll(requested);
+            return requested.get(topic);
+        }
     }
 
     /** Drops the cached entry after a leader did not respond, because leadership may have moved. */
@@ -56,18 +100,6 @@ final class TopicMetadataCache {
             namesFetchedNanos = System.nanoTime();
         }
         return names;
-    }
-
-    private Optional<TopicDescription> describe(String topic) {
-        try {
-            return Optional.of(
-                    await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic), "topic " + topic));
-        } catch (KafkaException e) {
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     private static <T> T await(KafkaFuture<T> future, String subject) {
