@@ -41,6 +41,7 @@ class MentionedCommandsTest {
             "--verify",
             "--token",
             "--swap",
+            "--kafka-streams",
             "--postgres",
             "--nodes",
             "--seconds",

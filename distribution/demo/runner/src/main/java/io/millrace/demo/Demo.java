@@ -46,6 +46,9 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "N", description = "Run for N seconds, then drain, reconcile and exit with code 0 if every window is exact, otherwise 1.")
     private int seconds;
 
+    @Option(names = "--kafka-streams", description = "Run the pipeline as a Kafka Streams job between two connectors, instead of as SQL.")
+    private boolean kafkaStreams;
+
     @Option(names = "--swap", description = "Replace the JDBC sink bundle with another build every few seconds.")
     private boolean swap;
 
@@ -61,7 +64,7 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--postgres", paramLabel = "URL", description = "Use this server instead of the embedded one, with an empty database: postgresql://user:password@host:port/db")
     private String postgres;
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = "demo-data", description = "Data directory (default: ${DEFAULT-VALUE}); runs with different --nodes, --kafka or --postgres use a subdirectory.")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = "demo-data", description = "Data directory (default: ${DEFAULT-VALUE}); runs with different --nodes, --kafka, --kafka-streams or --postgres use a subdirectory.")
     private Path data;
 
     @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "localhost:9092", description = "Address of the Kafka listener (default: ${DEFAULT-VALUE}).")
@@ -137,7 +140,7 @@ public final class Demo implements Callable<Integer> {
 
     private int play() throws Exception {
         ShopDatabase database = prepareDatabase();
-        Path etc = writeConfiguration(database);
+        Path etc = kafkaStreams ? writeConfiguration(database) : Files.createDirectories(data.resolve("etc"));
         if (nodeCount > 1) {
             nodes = new SeveralNodes(home(), data, etc, listen, http, out);
             nodes.start(nodeCount);
@@ -145,7 +148,7 @@ public final class Demo implements Callable<Integer> {
             startPlatform(etc);
         }
         writer = new OrderWriter(database, rate, new SplittableRandom());
-        boolean backlog = !Reconciliation.of(database, WINDOW_SECONDS).exact();
+        boolean backlog = kafkaStreams && !Reconciliation.of(database, WINDOW_SECONDS).exact();
         if (!backlog) {
             writer.start();
         }
@@ -153,7 +156,11 @@ public final class Demo implements Callable<Integer> {
             platform.awaitStarted();
         }
         try (PlatformRest rest = new PlatformRest(this::url)) {
-            if (users != null) {
+            SqlPipeline pipeline = new SqlPipeline(database, WINDOW_SECONDS, nodeCount);
+            if (!kafkaStreams) {
+                rest.awaitConnectors();
+                pipeline.start(rest);
+            } else if (users != null) {
                 rest.awaitConnectors();
                 for (String connector : CONNECTORS) {
                     rest.provideConnector(etc.resolve("connectors").resolve(connector + ".json"));
@@ -170,9 +177,8 @@ public final class Demo implements Callable<Integer> {
             }
             boolean screen = seconds == 0 && System.console() != null && System.console().isTerminal();
             LiveView view = new LiveView(out, screen, database, writer, rest);
-            // On a user's server, the statements would leave a replication slot that the demo does not remove.
-            if (users == null) {
-                view.show(database.pipelineAsSql(WINDOW_SECONDS));
+            if (!kafkaStreams) {
+                view.show(pipeline.text());
             }
             watch(view, rest);
             writer.stop();
@@ -194,23 +200,38 @@ public final class Demo implements Callable<Integer> {
     /** Also moves {@code data} to the directory of this setup. */
     private ShopDatabase prepareDatabase() throws IOException, InterruptedException, SQLException {
         users = postgres == null ? null : ShopDatabase.at(postgres);
-        SetupDirectory directory = SetupDirectory.open(data, nodeCount, kafka, users == null ? null : users.url());
+        SetupDirectory directory = SetupDirectory.open(data, !kafkaStreams, nodeCount, kafka, users == null ? null : users.url());
         data = directory.path();
         ShopDatabase database = users == null ? startDatabase() : users;
-        database.prepare();
+        database.prepare(!kafkaStreams);
         if (users != null && !directory.belongsTo(database.tablesId())) {
             // Also the tables that a killed run of another setup left.
-            database.clear(CAPTURE);
-            database.prepare();
+            database.clear(capture());
+            database.prepare(!kafkaStreams);
             directory.resetFor(database.tablesId());
         }
         return database;
     }
 
+    private String capture() {
+        return kafkaStreams ? CAPTURE : SqlPipeline.CAPTURE;
+    }
+
     private ShopDatabase startDatabase() throws IOException, InterruptedException {
         long start = System.nanoTime();
         out.println("starting PostgreSQL in " + data.resolve("postgres"));
-        server = EmbeddedPostgres.start(data.resolve("postgres"));
+        // The connectors of the last run resume with its port.
+        Path portFile = data.resolve("postgres").resolve("port");
+        int port = Files.exists(portFile) && Files.readString(portFile).matches("\\d{1,5}") ? Integer.parseInt(Files.readString(portFile)) : 0;
+        try {
+            server = EmbeddedPostgres.start(data.resolve("postgres"), port);
+        } catch (IOException e) {
+            if (port == 0) {
+                throw e;
+            }
+            server = EmbeddedPostgres.start(data.resolve("postgres"));
+        }
+        Files.writeString(portFile, Integer.toString(server.port()));
         out.printf("  PostgreSQL on 127.0.0.1:%d after %d ms%n", server.port(), millisSince(start));
         return new ShopDatabase(server.url(), "postgres", "");
     }
@@ -220,7 +241,8 @@ public final class Demo implements Callable<Integer> {
         long untilMain = MAIN_ENTERED_MILLIS - jvm;
         long start = System.nanoTime();
         Path home = home();
-        Options options = Platform.options(home).data(data).etc(etc).http(http).plugins(List.of(home.resolve("demo").resolve("plugins")));
+        Options options = Platform.options(home).data(data).etc(etc).http(http)
+                .plugins(kafkaStreams ? List.of(home.resolve("demo").resolve("plugins")) : List.of());
         platform = Platform.start(kafka == null ? options.listen(listen) : options.kafka(kafka));
         platform.awaitReady();
         if (kafka != null) {
@@ -369,14 +391,19 @@ public final class Demo implements Callable<Integer> {
         try {
             if (platform != null || nodes != null) {
                 try (PlatformRest rest = new PlatformRest(this::url)) {
-                    for (String connector : CONNECTORS) {
-                        rest.deleteConnector(connector);
+                    if (kafkaStreams) {
+                        for (String connector : CONNECTORS) {
+                            rest.deleteConnector(connector);
+                        }
+                    } else {
+                        rest.sql(SqlPipeline.DROP);
                     }
                 }
             }
-            left = database.clear(CAPTURE);
+            left = database.clear(capture());
         } catch (IOException | SQLException e) {
-            out.println("tables of the demo, its replication slot and its publication (millrace_shop_capture...) may still be on your server: " + e.getMessage());
+            out.println("tables of the demo, its replication slot and its publication (millrace_" + capture().replace('-', '_')
+                    + "...) may still be on your server: " + e.getMessage());
             return;
         }
         out.println(left.isEmpty() ? "removed the demo's tables, replication slot and publication from your server"

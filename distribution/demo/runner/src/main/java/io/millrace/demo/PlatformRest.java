@@ -9,6 +9,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.time.Duration;
 
@@ -61,6 +64,36 @@ final class PlatformRest implements AutoCloseable {
         }
         send(HttpRequest.newBuilder(URI.create(url.get() + "/connectors")).timeout(Duration.ofSeconds(60)).header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(connector))).build());
+    }
+
+    void patchConnector(String name, Map<String, String> settings) throws IOException, InterruptedException {
+        send(HttpRequest.newBuilder(URI.create(url.get() + "/connectors/" + name + "/config")).timeout(Duration.ofSeconds(60))
+                .header("Content-Type", "application/json").method("PATCH", HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(settings))).build());
+    }
+
+    /** Runs statements as soon as the node serves SQL, and returns their rows. */
+    List<JsonNode> sql(String statements) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url.get() + "/sql")).timeout(Duration.ofSeconds(60)).header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(Map.of("sql", statements)))).build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        for (int i = 0; i < TRIES && response.statusCode() == UNAVAILABLE; i++) {
+            Thread.sleep(PAUSE_MILLIS);
+            response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        }
+        if (response.statusCode() != 200) {
+            throw new IOException("POST /sql returned HTTP " + response.statusCode() + ": " + JSON.readTree(response.body()).path("message").asText());
+        }
+        List<JsonNode> rows = new ArrayList<>();
+        for (String line : response.body().lines().toList()) {
+            JsonNode event = JSON.readTree(line);
+            if (event.has("error")) {
+                throw new IOException(event.get("error").path("message").asText());
+            }
+            if (event.has("row")) {
+                rows.add(event.get("row"));
+            }
+        }
+        return rows;
     }
 
     /** For good, with what it has made outside. */

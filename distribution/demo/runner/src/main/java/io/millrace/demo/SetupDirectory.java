@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where one setup of the demo (number of nodes, Kafka cluster, database server) keeps its data.
+ * Where one setup of the demo (kind of pipeline, number of nodes, Kafka cluster, database server) keeps its data.
  *
  * <p>A database and the platform that captures it must stay a pair. A new platform on an old database snapshots old
  * orders in any order, drops some as late, and overwrites their windows with partial counts. So the first setup takes
@@ -27,11 +27,12 @@ record SetupDirectory(Path path) {
     /**
      * Creates the directory if it does not exist.
      *
+     * @param sql    whether the pipeline is SQL. Directories of earlier releases hold a job.
      * @param kafka  the address of the user's Kafka cluster, or null
      * @param server the address of the user's PostgreSQL, or null
      */
-    static SetupDirectory open(Path data, int nodes, String kafka, String server) throws IOException {
-        String setup = kafka == null ? name(nodes) : ON_KAFKA + digest(kafka);
+    static SetupDirectory open(Path data, boolean sql, int nodes, String kafka, String server) throws IOException {
+        String setup = (sql ? "sql-" : "") + (kafka == null ? name(nodes) : ON_KAFKA + digest(kafka));
         Files.createDirectories(data);
         // Never the user's own directory, because it is emptied whenever the server's tables are new.
         if (server != null) {

@@ -30,7 +30,7 @@ record ShopDatabase(String url, String user, String password) {
                 status text NOT NULL, placed_at timestamptz NOT NULL);
             CREATE TABLE IF NOT EXISTS order_stats (
                 customer_id bigint, window_start timestamptz, window_end timestamptz, customer_name text,
-                orders bigint, amount_cents bigint, PRIMARY KEY (customer_id, window_start));
+                orders bigint, amount_cents bigint, PRIMARY KEY (customer_id, window_start%s));
             ALTER TABLE customers REPLICA IDENTITY FULL;
             ALTER TABLE orders REPLICA IDENTITY FULL;
             """;
@@ -98,8 +98,12 @@ record ShopDatabase(String url, String user, String password) {
         return DriverManager.getConnection(url, login);
     }
 
-    /** Creates the tables that are missing, and says what the server lacks; tables of others are left alone. */
-    void prepare() throws SQLException {
+    /**
+     * Creates the tables that are missing, and says what the server lacks; tables of others are left alone.
+     *
+     * @param sql whether a SQL sink writes the totals, which needs the whole key of its view as the primary key
+     */
+    void prepare(boolean sql) throws SQLException {
         try (Connection connection = connect(); Statement statement = connection.createStatement()) {
             try (ResultSet level = statement.executeQuery("SHOW wal_level")) {
                 level.next();
@@ -123,7 +127,7 @@ record ShopDatabase(String url, String user, String password) {
                     made.add(table.getKey());
                 }
             }
-            statement.execute(SCHEMA);
+            statement.execute(SCHEMA.formatted(sql ? ", window_end, customer_name" : ""));
             for (String table : made) {
                 statement.execute("COMMENT ON TABLE " + table + " IS '" + MARK + "'");
             }
@@ -185,20 +189,23 @@ record ShopDatabase(String url, String user, String password) {
         }
     }
 
-    /** The demo's pipeline as statements that a user can run beside it. They do not show the password. */
-    String pipelineAsSql(int windowSeconds) {
-        String address = url.substring("jdbc:".length()).replace("//", "//" + encoded(user) + (password.isEmpty() ? "" : ":PASSWORD") + "@");
-        return """
-                  The same pipeline in SQL; paste it into 'millrace sql' in a second terminal:
+    boolean hasSlotOf(String connector) throws SQLException {
+        try (Connection connection = connect(); Statement statement = connection.createStatement()) {
+            return rows(statement, "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()").stream()
+                    .anyMatch(slot -> slot.startsWith("millrace_" + connector.replace('-', '_')));
+        }
+    }
 
-                    CREATE SOURCE store FROM '%1$s' WITH (tables = 'orders, customers');
-                    CREATE MATERIALIZED VIEW totals AS
-                      SELECT o.window_start, c.id, c.name, count(*) AS orders, sum(o.amount_cents) AS amount_cents
-                      FROM tumble(store.orders, placed_at, INTERVAL '%2$d seconds') o
-                      JOIN store.customers c ON c.id = o.customer_id GROUP BY 1, 2, 3;
-                    CREATE SINK report FROM totals INTO '%1$s';
-                    SUBSCRIBE totals;
-                """.formatted(address, windowSeconds);
+    void clearStats() throws SQLException {
+        try (Connection connection = connect(); Statement statement = connection.createStatement()) {
+            statement.execute("DELETE FROM order_stats");
+        }
+    }
+
+    /** Returns the {@code postgresql://} URL with the user, and with the password or a mask in its place. */
+    String address(boolean withPassword) {
+        String login = encoded(user) + (password.isEmpty() ? "" : ":" + (withPassword ? encoded(password) : "****"));
+        return url.substring("jdbc:".length()).replace("//", "//" + login + "@");
     }
 
     /** The file that the demo's connector configurations refer to. */
@@ -207,8 +214,7 @@ record ShopDatabase(String url, String user, String password) {
         properties.setProperty("jdbc.url", url);
         properties.setProperty("user", user);
         properties.setProperty("password", password);
-        String login = encoded(user) + (password.isEmpty() ? "" : ":" + encoded(password));
-        properties.setProperty("cdc.url", url.substring("jdbc:".length()).replace("//", "//" + login + "@"));
+        properties.setProperty("cdc.url", address(true));
         return properties;
     }
 }

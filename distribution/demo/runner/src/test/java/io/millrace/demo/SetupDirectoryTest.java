@@ -20,13 +20,15 @@ class SetupDirectoryTest {
 
     private List<Path> openAll() throws IOException {
         return List.of(
-                SetupDirectory.open(data, 3, null, null).path(),
-                SetupDirectory.open(data, 1, null, null).path(),
-                SetupDirectory.open(data, 5, null, null).path(),
-                SetupDirectory.open(data, 1, "localhost:9092", null).path(),
-                SetupDirectory.open(data, 1, "localhost:9093", null).path(),
-                SetupDirectory.open(data, 3, null, SERVER).path(),
-                SetupDirectory.open(data, 3, null, SERVER + "2").path());
+                SetupDirectory.open(data, false, 3, null, null).path(),
+                SetupDirectory.open(data, false, 1, null, null).path(),
+                SetupDirectory.open(data, false, 5, null, null).path(),
+                SetupDirectory.open(data, false, 1, "localhost:9092", null).path(),
+                SetupDirectory.open(data, false, 1, "localhost:9093", null).path(),
+                SetupDirectory.open(data, false, 3, null, SERVER).path(),
+                SetupDirectory.open(data, false, 3, null, SERVER + "2").path(),
+                SetupDirectory.open(data, true, 3, null, null).path(),
+                SetupDirectory.open(data, true, 3, null, SERVER).path());
     }
 
     @Test
@@ -55,14 +57,14 @@ class SetupDirectoryTest {
         for (String name : contents.split(" ", -1)) {
             Files.createDirectories(data.resolve(name));
         }
-        assertThat(SetupDirectory.open(data, nodes, kafka, null).path().equals(data))
+        assertThat(SetupDirectory.open(data, false, nodes, kafka, null).path().equals(data))
                 .isEqualTo(continued);
     }
 
     @Test
     void newTablesOnTheUsersServerEmptyOnlyThatSetup() throws IOException {
         Path usersFile = Files.writeString(data.resolve("notes.txt"), "mine");
-        SetupDirectory directory = SetupDirectory.open(data, 1, null, SERVER);
+        SetupDirectory directory = SetupDirectory.open(data, false, 1, null, SERVER);
         assertThat(directory.belongsTo("16384")).isFalse();
         directory.resetFor("16384");
         Path broker = Files.createDirectory(directory.path().resolve("broker"));
@@ -83,7 +85,7 @@ class SetupDirectoryTest {
 
     @Test
     void onlyTheJobFileOfAnEarlierReleaseIsRetained() throws IOException {
-        SetupDirectory directory = SetupDirectory.open(data, 1, null, null);
+        SetupDirectory directory = SetupDirectory.open(data, false, 1, null, null);
         assertThat(directory.dslJobFile()).isEmpty();
         writeJob(directory, "OrderStats");
         assertThat(directory.dslJobFile()).isEmpty();
@@ -94,7 +96,7 @@ class SetupDirectoryTest {
     @ParameterizedTest
     @CsvSource({"localhost:9092, true", ", false"})
     void aResetKeepsTheDslJobOnlyIfItsStateIsOnTheUsersKafka(String kafka, boolean retained) throws IOException {
-        SetupDirectory directory = SetupDirectory.open(data, 1, kafka, SERVER);
+        SetupDirectory directory = SetupDirectory.open(data, false, 1, kafka, SERVER);
         Path otherFile = Files.createFile(writeJob(directory, "order-stats").resolveSibling("other.json"));
 
         directory.resetFor("16384");

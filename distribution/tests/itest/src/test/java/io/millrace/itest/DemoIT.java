@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -39,8 +40,11 @@ class DemoIT {
         try (Millrace demo = Millrace.fork(data, "demo", "--seconds", "600", "--rate", "200")) {
             demo.await("orders to come back counted", LIMIT, () -> counted(demo) > 1_000);
             whatIsTypedBesideItWorks(demo);
-            assertThat(Millrace.commandWith(Map.of("MILLRACE_URL", demo.url()), LIMIT, "job", "plan", "order-stats").output())
-                    .contains("Engine: millrace", "KSTREAM-SOURCE");
+            String stored = Millrace.commandWith(Map.of("MILLRACE_URL", demo.url()), LIMIT, "sql", "--json", "-c",
+                    "SHOW CREATE SOURCE demo; SHOW CREATE MATERIALIZED VIEW order_stats; SHOW CREATE SINK report").output();
+            List<String> statements = new ObjectMapper().readerForMapOf(String.class).<Map<String, String>>readValues(stored).readAll().stream()
+                    .map(row -> row.get("statement")).toList();
+            assertThat(demo.output()).as("it shows what it runs").contains(String.join(";\n", statements), "CREATE SINK");
             demo.kill();
         }
         try (Millrace again = Millrace.fork(data, "demo", "--seconds", "10", "--rate", "200")) {
@@ -49,9 +53,21 @@ class DemoIT {
         }
     }
 
+    @Test
+    @Tag(Suite.FAULTS)
+    void theKafkaStreamsJobCountsOrdersExactlyOnceAcrossKillNine() throws IOException, InterruptedException {
+        try (Millrace demo = Millrace.fork(folder.resolve("data"), "demo", "--kafka-streams", "--seconds", "600", "--rate", "200")) {
+            demo.await("orders to come back counted", LIMIT, () -> counted(demo) > 1_000);
+            assertThat(Millrace.commandWith(Map.of("MILLRACE_URL", demo.url()), LIMIT, "job", "plan", "order-stats").output())
+                    .contains("Engine: millrace", "KSTREAM-SOURCE");
+            demo.kill();
+        }
+        assertThat(reconciled("--kafka-streams", "--seconds", "5")).doesNotContain("CREATE");
+    }
+
     private static void whatIsTypedBesideItWorks(Millrace demo) throws IOException, InterruptedException {
         List<String> lines = PageExample.of(Files.readString(Path.of("..", "..", "..", "README.md"))).stream().map(PageExample::command)
-                .filter(command -> command.startsWith("./millrace consume order-stats")).flatMap(String::lines).toList();
+                .filter(command -> command.startsWith("./millrace consume order_stats")).flatMap(String::lines).toList();
         assertThat(lines).hasSizeGreaterThan(1);
         for (String line : lines) {
             // Three windows rather than all until Ctrl-C.
@@ -71,13 +87,13 @@ class DemoIT {
     @Test
     @Tag(Suite.FAULTS)
     void aClusterReconcilesHoursAfterOneNodeRanInTheSameDirectory() throws Exception {
-        reconciled("--seconds", "2", "--rate", "1000");
+        reconciled("--kafka-streams", "--seconds", "2", "--rate", "1000");
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("data/postgres"));
                 Connection connection = DriverManager.getConnection(postgres.url() + "?user=postgres"); Statement statement = connection.createStatement()) {
             assertThat(statement.executeUpdate("UPDATE orders SET placed_at = placed_at - interval '3 hours'")).isPositive();
             statement.execute("UPDATE order_stats SET window_start = window_start - interval '3 hours', window_end = window_end - interval '3 hours'");
         }
-        assertThat(reconciled("--nodes", "3", "--kill", "--seconds", "14")).contains("killed node 1");
+        assertThat(reconciled("--kafka-streams", "--nodes", "3", "--kill", "--seconds", "14")).contains("killed node 1");
     }
 
     @Test
@@ -91,7 +107,7 @@ class DemoIT {
                     INSERT INTO customers VALUES (1, 'one', 'Cork');
                     INSERT INTO orders SELECT id, 1, 100, 'placed', now() - interval '3 hours' FROM generate_series(1, 3000) id""");
             String url = postgres.url().replace("jdbc:postgresql://", "postgresql://postgres@");
-            assertThat(reconciled("--seconds", "1", "--postgres", url)).contains("counting the orders that the last run left behind");
+            assertThat(reconciled("--kafka-streams", "--seconds", "1", "--postgres", url)).contains("counting the orders that the last run left behind");
         }
     }
 
@@ -100,7 +116,7 @@ class DemoIT {
     void aDirectoryOfAnEarlierReleaseKeepsItsDslJob() throws IOException, InterruptedException {
         String earlier = "{\"name\": \"order-stats\", \"job\": \"order-stats\", \"config\": {\"grace.seconds\": \"600\"}}";
         Path job = Files.writeString(Files.createDirectories(folder.resolve("data/etc/jobs")).resolve("order-stats.json"), earlier);
-        reconciled("--seconds", "2");
+        reconciled("--kafka-streams", "--seconds", "2");
         assertThat(job).hasContent(earlier);
     }
 

@@ -105,7 +105,7 @@ class StartPagesIT {
                     Map.of(
                             "CREATE SOURCE shop", "# SqlIT",
                             "./millrace demo ", "# DemoIT",
-                            "./millrace consume order-stats", "# DemoIT, while the demo runs"));
+                            "./millrace consume order_stats", "# DemoIT, while the demo runs"));
             reader.assertAllExamplesPassed();
         }
     }
