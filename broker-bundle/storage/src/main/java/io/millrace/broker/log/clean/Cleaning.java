@@ -172,7 +172,8 @@ final class Cleaning {
                 pace.written(kept.remaining());
                 cleaned.append(MemoryRecords.readableRecords(kept));
             }
-            position += read.sizeInBytes();
+            // The filter stops early when its output outgrows the buffer (KAFKA-5316).
+            position += result.bytesRead();
         }
         return size;
     }
