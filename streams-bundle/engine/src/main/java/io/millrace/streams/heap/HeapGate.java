@@ -59,6 +59,8 @@ public final class HeapGate {
     /** The number of users. Guarded by the guard. */
     int references;
 
+    volatile boolean builtIn;
+
     HeapGate(HeapGuard guard) {
         this.guard = guard;
     }
@@ -66,6 +68,11 @@ public final class HeapGate {
     /** Returns the gate of the job that the calling thread belongs to. */
     public static Optional<HeapGate> current() {
         return Optional.ofNullable(CURRENT.get()).map(member -> member.gate);
+    }
+
+    /** Says that the job runs only the platform's code, so that all its memory is released when it stops. */
+    public void markBuiltIn() {
+        builtIn = true;
     }
 
     /** Makes the calling thread, and the threads that it starts from now on, belong to the job. */

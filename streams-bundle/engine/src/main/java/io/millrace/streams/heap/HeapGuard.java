@@ -221,6 +221,11 @@ public final class HeapGuard {
         }
 
         @Override
+        public boolean hasUserCode(String job) {
+            return !examined.get(job).builtIn;
+        }
+
+        @Override
         public void stop(String job) {
             LOG.warn("the heap is nearly full; stopping job {} to measure how much of it the job holds", job);
             HeapGate gate = examined.get(job);

@@ -35,6 +35,11 @@ final class HeapPolicy {
         /** Returns the running jobs. The one that has allocated most comes first. */
         List<String> jobs();
 
+        /** Whether the job runs a user's code, which may keep memory in static fields. */
+        default boolean hasUserCode(String job) {
+            return true;
+        }
+
         /** Stops a job, and waits until it has stopped. */
         void stop(String job);
 
@@ -142,8 +147,10 @@ final class HeapPolicy {
             cleared.add(suspect);
             node.release(suspect);
         }
-        suspect =
-                jobs.stream().filter(job -> !cleared.contains(job)).findFirst().orElse(null);
+        suspect = jobs.stream()
+                .filter(job -> !cleared.contains(job) && node.hasUserCode(job))
+                .findFirst()
+                .orElse(null);
         if (suspect != null) {
             node.fail(
                     suspect,

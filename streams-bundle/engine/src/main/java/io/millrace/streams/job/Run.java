@@ -4,6 +4,7 @@ import io.millrace.api.http.HttpError;
 import io.millrace.api.job.ProgramLife;
 import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.Application.Recovery;
+import io.millrace.streams.flow.FlowHost;
 import io.millrace.streams.flow.FlowProgram;
 import io.millrace.streams.flow.LocalInstance;
 import io.millrace.streams.flow.RunningTask;
@@ -166,6 +167,9 @@ abstract class Run implements LocalInstance {
 
     private void watch() {
         heap = HeapGuard.get().acquire(owner);
+        if (spec.job().startsWith(FlowHost.PREFIX)) {
+            heap.markBuiltIn();
+        }
         heap.adoptCurrentThread();
         try {
             supervise();

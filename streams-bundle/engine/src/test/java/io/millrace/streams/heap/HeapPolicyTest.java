@@ -35,6 +35,7 @@ class HeapPolicyTest {
         private long inTasks;
         private long inStaticFields;
         private int stops;
+        private boolean userCode = true;
 
         SimulatedNode() {
             for (int job = random.nextInt(4); job > 0; job--) {
@@ -74,6 +75,11 @@ class HeapPolicyTest {
         }
 
         @Override
+        public boolean hasUserCode(String job) {
+            return userCode;
+        }
+
+        @Override
         public void stop(String job) {
             stops++;
             stopped.add(job);
@@ -101,6 +107,16 @@ class HeapPolicyTest {
             assertThat(node.failed).containsOnlyKeys("leaking");
             assertThat(node.failed.get("leaking")).startsWith("it held");
         }
+    }
+
+    @Test
+    void aBuiltInJobIsNotBlamedForMemoryThatItDoesNotHold() {
+        SimulatedNode node = new SimulatedNode();
+        node.userCode = false;
+        node.run(() -> node.broker += node.liveBytes() < 900 * MB ? 5 * MB : 0);
+
+        assertThat(node.stops).isPositive();
+        assertThat(node.failed).isEmpty();
     }
 
     @Test

@@ -32,6 +32,9 @@ public record SourceDatabase(Database database) {
     /** The first version whose pgoutput passes on logical decoding messages. */
     private static final int MIN_VERSION = 140000;
 
+    /** By default a snapshot buffers some 20,000 rows, which leave views no room on a smaller heap. */
+    private static final long SMALL_HEAP_BYTES = 400L << 20;
+
     /** Types whose values the connector writes in their text form. */
     private static final Set<String> AS_TEXT =
             Set.of("bpchar", "citext", "inet", "cidr", "macaddr", "macaddr8", "xml", "ltree");
@@ -173,6 +176,9 @@ public record SourceDatabase(Database database) {
                 "false",
                 "message.prefix.include.list",
                 FLUSH_PREFIX));
+        if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES) {
+            config.putAll(Map.of("snapshot.fetch.size", "1024", "max.queue.size", "1024", "max.batch.size", "512"));
+        }
         return config;
     }
 
