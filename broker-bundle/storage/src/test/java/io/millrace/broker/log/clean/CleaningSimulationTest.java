@@ -122,7 +122,7 @@ class CleaningSimulationTest {
             SimpleRecord[] records = new SimpleRecord[count];
             for (int i = 0; i < count; i++) {
                 String key = random.nextInt(40) == 0 ? null : "key-" + random.nextInt(keys);
-                String value = random.nextInt(4) == 0 ? null : "value-" + (base + i);
+                String value = random.nextInt(4) == 0 ? null : "value-" + (base + i) + padding();
                 records[i] = new SimpleRecord(now, bytes(key), bytes(value));
                 model.append(new Entry(base + i, base, key, value, now), transactional ? producer.id() : -1);
             }
@@ -134,6 +134,11 @@ class CleaningSimulationTest {
             producer.append(codec, transactional, records);
             producer.forgotten = false;
             producer.open |= transactional;
+        }
+
+        /** Some batches are many times as large as the others, and as the cleaner's buffer. */
+        private String padding() {
+            return random.nextInt(25) == 0 ? "x".repeat(random.nextInt(6_000)) : "";
         }
 
         private void end(Producer producer) {
