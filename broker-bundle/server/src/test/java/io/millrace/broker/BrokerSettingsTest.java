@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -202,6 +204,27 @@ class BrokerSettingsTest {
         request.protocols().add(new JoinGroupRequestProtocol().setName("range"));
         assertThat(((JoinGroupResponseData) wire.call(ApiKeys.JOIN_GROUP, 5, request)).errorCode())
                 .isEqualTo(expected.code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "group.version, 1, ",
+        "share.version, 2, ",
+        "group.version, 0, 'group.version is already at level 1, and Millrace does not lower'",
+        "streams.version, 2, supports streams.version up to level 1",
+        "metadata.version, 30, Millrace has no feature metadata.version"
+    })
+    void onlyTheFeatureLevelInForceIsConfirmed(String feature, short level, String reason) throws Exception {
+        var result = admin.updateFeatures(
+                        Map.of(feature, new FeatureUpdate(level, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE)))
+                .all();
+        if (reason == null) {
+            result.get();
+        } else {
+            assertThatThrownBy(result::get)
+                    .hasCauseInstanceOf(InvalidUpdateVersionException.class)
+                    .hasMessageContaining(reason);
+        }
     }
 
     @Test

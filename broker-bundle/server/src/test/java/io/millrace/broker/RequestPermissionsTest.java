@@ -86,6 +86,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -491,6 +492,7 @@ class RequestPermissionsTest {
                                         .setTopicName("__cluster_metadata")
                                         .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData())))),
                         "DESCRIBE CLUSTER kafka-cluster"),
+                row(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesRequestData(), "ALTER CLUSTER kafka-cluster"),
                 row(
                         ApiKeys.UNREGISTER_BROKER,
                         new UnregisterBrokerRequestData().setBrokerId(99),

@@ -1,7 +1,6 @@
 package io.millrace.broker.handler;
 
 import io.millrace.broker.metadata.ClusterImage;
-import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -21,13 +20,6 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /** Tells what this node serves. Clients choose their behaviour by it, also by the features: what is not served must not show up here. */
 final class ApiVersions implements Handler {
-
-    /** Producers of this level and later bump their epoch with every transaction (KIP-890). */
-    private static final String TRANSACTION_VERSION = "transaction.version";
-    private static final short TRANSACTIONS_V2 = 2;
-
-    /** Kafka's levels for consumer groups, share groups with dead-letter topics, and streams groups. */
-    private static final Map<String, Short> GROUP_FEATURES = Map.of("group.version", (short) 1, "share.version", (short) 2, "streams.version", (short) 1);
 
     private final String clusterId;
     private final int nodeId;
@@ -67,18 +59,13 @@ final class ApiVersions implements Handler {
         }
         ClusterImage image = images.get();
         short level = image.nodes().metadataVersion();
-        Map<String, SupportedVersionRange> supported = new HashMap<>(Map.of(TRANSACTION_VERSION, new SupportedVersionRange((short) 0, TRANSACTIONS_V2),
-                MetadataVersion.FEATURE, new SupportedVersionRange(MetadataVersion.INITIAL, MetadataVersion.LATEST)));
-        GROUP_FEATURES.forEach((feature, max) -> supported.put(feature, new SupportedVersionRange((short) 0, max)));
-        Map<String, Short> finalized = new HashMap<>(Map.of(TRANSACTION_VERSION, TRANSACTIONS_V2, MetadataVersion.FEATURE, level));
-        if (MetadataVersion.usable(image) >= MetadataVersion.BALANCING_AND_GROUPS) {
-            finalized.putAll(GROUP_FEATURES);
-        }
+        Map<String, SupportedVersionRange> supported = new HashMap<>();
+        FeatureLevels.supported().forEach((feature, max) -> supported.put(feature, new SupportedVersionRange((short) 0, max)));
         return Answer.now(new ApiVersionsResponse.Builder()
                 .setApiVersions(versions)
                 .setSupportedFeatures(Features.supportedFeatures(supported))
                 // The builder leaves out a level of 0.
-                .setFinalizedFeatures(finalized)
+                .setFinalizedFeatures(FeatureLevels.finalized(image))
                 .setFinalizedFeaturesEpoch(level)
                 // Older clients take a range that begins with 0 for damaged.
                 .setAlterFeatureLevel0(call.version() < 4)

@@ -88,6 +88,7 @@ public final class Handlers implements ServedVersions {
                 new IncrementalAlterConfigs(metadata, loggers),
                 new ListConfigResources(metadata),
                 new ElectLeaders(metadata),
+                new UpdateFeatures(metadata),
                 new SaslHandshake(),
                 new SaslAuthenticate(),
                 new CreateDelegationToken(metadata, tokens, clock),
