@@ -81,16 +81,20 @@ final class OffsetFetch implements Handler {
                     .partitions().add(position(state, asked.groupId(), partition, offsets, requireStable)));
             return result.setTopics(new ArrayList<>(topics.values()));
         }
+        List<OffsetFetchResponseTopics> failed = new ArrayList<>();
         for (OffsetFetchRequestTopics topic : asked.topics()) {
             String name = groups.topicName(call.version() >= 10, topic.topicId(), topic.name());
+            Errors error = name == null ? Errors.UNKNOWN_TOPIC_ID
+                    : call.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
             OffsetFetchResponseTopics positions = new OffsetFetchResponseTopics().setName(name == null ? "" : name).setTopicId(topic.topicId());
             for (int index : topic.partitionIndexes()) {
-                positions.partitions().add(name == null ? none(index).setErrorCode(Errors.UNKNOWN_TOPIC_ID.code())
-                        : !call.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name) ? none(index).setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                positions.partitions().add(error != Errors.NONE ? none(index).setErrorCode(error.code())
                         : position(state, asked.groupId(), new TopicPartition(name, index), offsets, requireStable));
             }
-            result.topics().add(positions);
+            (error == Errors.NONE ? result.topics() : failed).add(positions);
         }
+        // As in Kafka, these come last.
+        result.topics().addAll(failed);
         return result;
     }
 
