@@ -16,13 +16,16 @@ import java.util.Map;
  * @param transactionalIdRetentionMs how long an idle transactional id is kept
  * @param expiredIdCheckMs          how often it is looked for those that were idle for longer
  * @param verifiesPartitions         whether a client that adds partitions to transactions beforehand is checked to have done so
+ * @param maxGroupSize               maximum number of members of a classic group
+ * @param offsetsRetentionCheckMs    interval between two searches for expired offsets
  */
 public record CoordinatorSettings(int offsetsPartitions, int transactionPartitions, int initialRebalanceDelayMs, int minSessionTimeoutMs,
         int maxSessionTimeoutMs, long offsetsRetentionMs, int maxOffsetMetadataBytes, int maxTransactionTimeoutMs, long transactionalIdRetentionMs,
-        int expiredIdCheckMs, boolean verifiesPartitions) {
+        int expiredIdCheckMs, boolean verifiesPartitions, int maxGroupSize, long offsetsRetentionCheckMs) {
 
     public static CoordinatorSettings standard() {
-        return new CoordinatorSettings(4, 4, 3_000, 6_000, 1_800_000, 7L * 24 * 3_600_000, 4_096, 900_000, 7L * 24 * 3_600_000, 3_600_000, true);
+        return new CoordinatorSettings(4, 4, 3_000, 6_000, 1_800_000, 7L * 24 * 3_600_000, 4_096, 900_000, 7L * 24 * 3_600_000, 3_600_000, true,
+                Integer.MAX_VALUE, 600_000);
     }
 
     /** @param values by the broker's configuration keys; what is not there has its standard value */
@@ -39,7 +42,9 @@ public record CoordinatorSettings(int offsetsPartitions, int transactionPartitio
                 (int) number(values, "transaction.max.timeout.ms", usual.maxTransactionTimeoutMs, 1),
                 number(values, "transactional.id.expiration.ms", usual.transactionalIdRetentionMs, 1),
                 (int) number(values, "transaction.remove.expired.transaction.cleanup.interval.ms", usual.expiredIdCheckMs, 1),
-                !"false".equals(values.get("transaction.partition.verification.enable")));
+                !"false".equals(values.get("transaction.partition.verification.enable")),
+                (int) number(values, "group.max.size", usual.maxGroupSize, 1),
+                number(values, "offsets.retention.check.interval.ms", usual.offsetsRetentionCheckMs, 1));
     }
 
     private static long number(Map<String, String> values, String key, long usual, int min) {

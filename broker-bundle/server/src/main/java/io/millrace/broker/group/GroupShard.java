@@ -24,8 +24,6 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
  */
 final class GroupShard implements StateMachine {
 
-    private static final long RETENTION_CHECK_MS = 600_000;
-
     private final CoordinatorSettings settings;
     private final GroupOffsets offsets = new GroupOffsets();
     private final Membership membership;
@@ -65,7 +63,7 @@ final class GroupShard implements StateMachine {
         if (modern != null) {
             modern.loaded(now, ticks);
         }
-        nextRetentionCheck = ticks + RETENTION_CHECK_MS;
+        nextRetentionCheck = ticks + settings.offsetsRetentionCheckMs();
     }
 
     @Override
@@ -85,7 +83,7 @@ final class GroupShard implements StateMachine {
             modern.onTime(journal);
         }
         if (nextRetentionCheck <= journal.ticks()) {
-            nextRetentionCheck = journal.ticks() + RETENTION_CHECK_MS;
+            nextRetentionCheck = journal.ticks() + settings.offsetsRetentionCheckMs();
             expire(journal);
         }
     }

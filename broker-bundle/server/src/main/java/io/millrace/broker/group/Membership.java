@@ -54,6 +54,9 @@ final class Membership implements ClassicGroups {
     void loaded(long now) {
         for (Group group : groups.values()) {
             group.resume(now);
+            if (group.members().size() > settings.maxGroupSize()) {
+                group.rebalance(now, "it has more members than group.max.size");
+            }
             schedule(group);
         }
     }
@@ -180,6 +183,17 @@ final class Membership implements ClassicGroups {
         if (!group.accepts(request.protocolType(), protocols.keySet())) {
             return Errors.INCONSISTENT_GROUP_PROTOCOL;
         }
+        Member existing = group.member(memberId.isEmpty() && instanceId != null ? group.memberOfInstance(instanceId) : memberId);
+        if (!hasRoom(group, existing)) {
+            if (existing != null) {
+                group.remove(existing, "exceeds group.max.size", now);
+            } else {
+                group.forgetPending(memberId, now);
+            }
+            settle(group, journal);
+            answer.complete(Group.joinRefused(Errors.GROUP_MAX_SIZE_REACHED, ""));
+            return Errors.NONE;
+        }
         int rebalanceTimeout = request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs();
         Errors result = Errors.NONE;
         if (memberId.isEmpty()) {
@@ -207,6 +221,21 @@ final class Membership implements ClassicGroups {
         }
         settle(group, journal);
         return result;
+    }
+
+    /**
+     * During a rebalance only the members that have joined it count, so that a group above a lowered limit shrinks (KIP-389).
+     *
+     * @param member null for a new one
+     */
+    private boolean hasRoom(Group group, Member member) {
+        if (group.members().size() < settings.maxGroupSize()) {
+            return true;
+        }
+        if (group.state() != GroupState.PREPARING) {
+            return member != null;
+        }
+        return group.members().stream().filter(other -> other != member && other.isJoining()).count() < settings.maxGroupSize();
     }
 
     boolean allowsSessionTimeout(int timeoutMs) {

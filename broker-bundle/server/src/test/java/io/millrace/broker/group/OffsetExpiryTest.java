@@ -118,6 +118,18 @@ class OffsetExpiryTest {
     }
 
     @Test
+    void expiredOffsetsAreRemovedAtTheConfiguredInterval() {
+        shard = new GroupShard(CoordinatorSettings.of(Map.of("offsets.retention.minutes", "1", "offsets.retention.check.interval.ms", "90000")), () -> "id",
+                new LocalMembers(), Environments.EMPTY);
+        load();
+        commit(ORDERS);
+        pass(89_999);
+        assertThat(shard.offsets().of(GROUP)).hasSize(1);
+        pass(1);
+        assertThat(shard.exists(GROUP)).isFalse();
+    }
+
+    @Test
     void theFirstRebalanceWaitsForTheConfiguredDelay() {
         shard = new GroupShard(CoordinatorSettings.of(Map.of("group.initial.rebalance.delay.ms", "7000")), () -> "id", new LocalMembers(), Environments.EMPTY);
         load();

@@ -66,7 +66,8 @@ final class SimulatedBroker {
     private void start() {
         CoordinatorSettings usual = CoordinatorSettings.standard();
         shard = new TransactionShard(new CoordinatorSettings(1, 1, 0, 1, 60_000, usual.offsetsRetentionMs(), 4_096, 60_000, usual.transactionalIdRetentionMs(),
-                usual.expiredIdCheckMs(), true), this::complete);
+                usual.expiredIdCheckMs(), true,
+                usual.maxGroupSize(), usual.offsetsRetentionCheckMs()), this::complete);
         for (Journal.Entry entry : log) {
             shard.replay(-1, (short) -1, ByteBuffer.wrap(entry.key()), entry.value() == null ? null : ByteBuffer.wrap(entry.value()));
         }

@@ -31,6 +31,7 @@ public final class GroupNodeKeys {
                 }
             }
         }
+        allowed.put("group.max.size", Allowed.atLeast(1));
         allowed.put("group.consumer.max.size", Allowed.atLeast(1));
         allowed.put("group.consumer.assignors", Allowed.someOf("uniform", "range"));
         allowed.put("group.consumer.migration.policy", Allowed.any());
