@@ -67,6 +67,8 @@
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-integration-tests</artifactId><version>${kafka.api.version}</version><classifier>test</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.api.version}</version></artifactItem>
+                    <!-- One of the tests uses its assertions. -->
+                    <artifactItem><groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version></artifactItem>
                   </artifactItems>
                   <outputDirectory>${project.build.directory}/kafka-tests</outputDirectory>
                   <!-- A new version replaces the old file. -->

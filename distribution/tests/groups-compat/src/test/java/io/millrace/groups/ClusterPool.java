@@ -15,24 +15,41 @@ import org.apache.kafka.server.common.MetadataVersion;
 /** Keeps clusters running for later tests with the same server properties. For one test at a time. */
 public final class ClusterPool {
 
-    private static final int MAX_IDLE = 2;
+    /** An idle cluster costs CPU time. It is closed once this many tests have run without it. */
+    private static final int MAX_IDLE_TESTS = 2;
+
+    /** @param since the number of clusters that had been returned when the test ended */
+    private record Idle(ExternalCluster cluster, String test, int since) {}
 
     /** 0 gives each test as many nodes as it declares, which is cheaper. */
     private static final int NODES = Integer.getInteger("upstream.nodes", 3);
 
-    /** Kafka's internal settings, and those that only suit its internal topics to a small cluster. */
-    private static final Pattern IRRELEVANT = Pattern.compile(
-            ".*\\.(replication\\.factor|min\\.isr)|unstable\\..*"
-                    + "|log\\.initial\\.task\\.delay\\.ms|group\\.share\\.persister\\.class\\.name|controlled\\.shutdown\\.enable");
+    /** Settings of Kafka's internals and its controller, and those that only suit its internal topics to a small cluster. */
+    private static final Pattern IRRELEVANT = Pattern.compile(".*\\.(replication\\.factor|min\\.isr)|unstable\\..*"
+        + "|log\\.initial\\.task\\.delay\\.ms|group\\.share\\.persister\\.class\\.name|controlled\\.shutdown\\.enable"
+        + "|file\\.delete\\.delay\\.ms|unclean\\.leader\\.election\\.interval\\.ms|broker\\..*\\.ms");
 
-    private static final Deque<ExternalCluster> IDLE = new ArrayDeque<>();
+    private static final Deque<Idle> IDLE = new ArrayDeque<>();
+
+    private static int taken;
+    private static int returned;
 
     private ClusterPool() {}
+
+    static int taken() {
+        return taken;
+    }
+
+    static int returned() {
+        return returned;
+    }
 
     public static ExternalCluster take(TestKitNodes nodes, Map<String, String> properties) {
         checkApplicable(nodes, properties);
         List<Map<String, String>> settings = new ArrayList<>();
-        for (int id = 0; id < Math.max(NODES, nodes.brokerNodes().size()); id++) {
+        int count = Math.max(
+                Runner.needsDeclaredNodes() ? 0 : NODES, nodes.brokerNodes().size());
+        for (int id = 0; id < count; id++) {
             Map<String, String> own = new TreeMap<>(Runner.defaults());
             own.putAll(properties);
             if (nodes.brokerNodes().containsKey(id)) {
@@ -43,11 +60,20 @@ public final class ClusterPool {
             own.replace("group.min.session.timeout.ms", "0", "1");
             settings.add(own);
         }
-        for (ExternalCluster idle : IDLE) {
-            if (idle.settings().equals(settings)) {
-                IDLE.remove(idle);
-                return idle;
-            }
+        ExternalCluster cluster = IDLE.stream()
+                .map(Idle::cluster)
+                .filter(idle -> idle.settings().equals(settings))
+                .findFirst()
+                .orElseGet(() -> start(settings));
+        IDLE.removeIf(idle -> idle.cluster().equals(cluster));
+        taken++;
+        return cluster;
+    }
+
+    /** Tests are ordered by their settings, so only a test with several invocations returns to an earlier cluster. */
+    private static ExternalCluster start(List<Map<String, String>> settings) {
+        while (!IDLE.isEmpty() && !IDLE.getLast().test().equals(Runner.current())) {
+            IDLE.removeLast().cluster().close();
         }
         return ExternalCluster.start(ExternalCluster.KAFKA, settings);
     }
@@ -69,18 +95,19 @@ public final class ClusterPool {
     }
 
     public static void release(ExternalCluster cluster) {
+        returned++;
         if (!cluster.isIntact() || !Cleanup.run(cluster)) {
             cluster.close();
             return;
         }
-        IDLE.addFirst(cluster);
-        if (IDLE.size() > MAX_IDLE) {
-            IDLE.removeLast().close();
+        IDLE.addFirst(new Idle(cluster, Runner.current(), returned));
+        while (returned - IDLE.getLast().since() >= MAX_IDLE_TESTS) {
+            IDLE.removeLast().cluster().close();
         }
     }
 
     static void close() {
-        IDLE.forEach(ExternalCluster::close);
+        IDLE.forEach(idle -> idle.cluster().close());
         IDLE.clear();
     }
 }

@@ -152,7 +152,11 @@ public final class ExternalCluster implements AutoCloseable {
 
     void restart(NodeProcess node) throws IOException {
         node.start();
-        await(node, () -> metadata(node).brokers().find(node.id()) != null);
+        // Unlike in Kafka's own test clusters, the nodes are also the voters, and none is ready without a majority.
+        List<NodeProcess> running = running();
+        if (running.size() > nodes.size() / 2) {
+            running.forEach(each -> await(each, () -> metadata(each).brokers().find(each.id()) != null));
+        }
     }
 
     /** Whether every node has run since the start. */

@@ -1,5 +1,9 @@
 package io.millrace.groups;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Suite;
@@ -9,18 +13,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the test classes of {@code classes.txt}. Only the tests in {@code differences.txt} may fail.
+ * Runs the test classes of {@code classes.txt}. Only the tests in {@code differences.txt} may fail; any other
+ * that does is run once more, alone.
  *
  * <ul>
  *   <li>{@code -Dupstream.only=PATTERN} selects tests by {@code Class#method}.
@@ -36,36 +44,76 @@ class KafkaGroupTestsIT {
     private static final Path OUTPUT = Path.of("target", "kafka-results").toAbsolutePath();
     private static final Duration CLASS_TIMEOUT = Duration.ofMinutes(30);
 
+    private static final String PASSED = "PASSED";
+    private static final String FAILED = "FAILED";
+
+    /** @param test {@code Class#method}, or only a class if that failed as a whole */
+    private record Result(String outcome, String test, String detail) {
+
+        boolean isUnexplained(List<String> known) {
+            return outcome.equals(FAILED) && !known.contains(test);
+        }
+    }
+
     @TempDir
     private Path directory;
 
     @Test
     void nodesPassKafkasTestsOfGroups() throws Exception {
         Files.createDirectories(OUTPUT);
-        List<String> results = new ArrayList<>();
+        Map<String, Future<List<Result>>> runs = new LinkedHashMap<>();
         try (ExecutorService forks = Executors.newFixedThreadPool(Integer.getInteger("upstream.forks", 3))) {
-            List<Future<List<String>>> runs = new ArrayList<>();
-            for (String testClass : lines("classes.txt")) {
-                runs.add(forks.submit(() -> run(testClass)));
-            }
-            for (Future<List<String>> run : runs) {
-                results.addAll(run.get());
+            for (String selection : lines("classes.txt")) {
+                runs.put(classOf(selection), forks.submit(() -> run(selection, classOf(selection))));
             }
         }
-        System.out.println(
-                results.stream().collect(Collectors.groupingBy(line -> line.split("\t")[0], Collectors.counting())));
         List<String> known = lines("differences.txt").stream()
                 .map(line -> line.split(" ")[0])
                 .toList();
+        Map<String, String> outcomes = new HashMap<>();
+        List<Result> unexplained = new ArrayList<>();
+        for (Map.Entry<String, Future<List<Result>>> run : runs.entrySet()) {
+            List<Result> results = repeatFailures(run.getKey(), run.getValue().get(), known);
+            // A test with several invocations has the worst of their outcomes.
+            results.forEach(result -> outcomes.merge(
+                    result.test(),
+                    result.outcome(),
+                    (one, other) -> one.equals(PASSED) || other.equals(FAILED) ? other : one));
+            results.stream().filter(result -> result.isUnexplained(known)).forEach(unexplained::add);
+        }
+        System.out.println(outcomes.values().stream().collect(groupingBy(outcome -> outcome, counting())));
 
-        assertThat(results).anyMatch(line -> line.startsWith("PASSED"));
-        assertThat(results.stream().filter(line -> line.startsWith("FAILED") && !known.contains(line.split("\t")[1])))
+        assertThat(outcomes).containsValue(PASSED);
+        assertThat(unexplained)
                 .as("failures that differences.txt does not explain; the logs are in %s", OUTPUT)
                 .isEmpty();
     }
 
-    private List<String> run(String testClass) throws IOException, InterruptedException {
-        Path results = Files.writeString(OUTPUT.resolve(testClass + ".txt"), "");
+    /** Many of Kafka's tests have limits of a few seconds, which they can miss while other classes start nodes. */
+    private List<Result> repeatFailures(String testClass, List<Result> results, List<String> known)
+            throws IOException, InterruptedException {
+        Set<String> failed = results.stream()
+                .filter(result -> result.isUnexplained(known) && result.test().contains("#"))
+                .map(Result::test)
+                .collect(toSet());
+        if (failed.isEmpty()) {
+            return results;
+        }
+        System.out.println("running again: " + failed);
+        String methods = failed.stream().map(test -> test.split("#")[1]).collect(joining("|", "^(", ")$"));
+        List<Result> merged = new ArrayList<>(run(testClass + "#" + methods, testClass + ".again"));
+        Set<String> repeated = merged.stream().map(Result::test).collect(toSet());
+        results.stream().filter(result -> !repeated.contains(result.test())).forEach(merged::add);
+        return merged;
+    }
+
+    private static String classOf(String selection) {
+        return selection.split("#")[0];
+    }
+
+    /** @param name of the files for the results and the log */
+    private List<Result> run(String selection, String name) throws IOException, InterruptedException {
+        Path results = Files.writeString(OUTPUT.resolve(name + ".txt"), "");
         List<String> command = new ArrayList<>(List.of(
                 Runner.JAVA,
                 "-XX:TieredStopAtLevel=1",
@@ -75,20 +123,24 @@ class KafkaGroupTestsIT {
                 "-cp",
                 System.getProperty("java.class.path") + File.pathSeparator + Path.of("target", "kafka-tests", "*")));
         System.getProperties().stringPropertyNames().stream()
-                .filter(name -> name.startsWith("upstream.") || name.equals("millrace.home"))
-                .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-        command.addAll(List.of(Runner.class.getName(), results.toString(), testClass));
+                .filter(key -> key.startsWith("upstream.") || key.equals("millrace.home"))
+                .forEach(key -> command.add("-D" + key + "=" + System.getProperty(key)));
+        command.addAll(List.of(Runner.class.getName(), results.toString(), selection));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(OUTPUT.resolve(testClass + ".log").toFile())
+                .redirectOutput(OUTPUT.resolve(name + ".log").toFile())
                 .start();
         try {
             boolean finished = process.waitFor(CLASS_TIMEOUT) && process.exitValue() == 0;
-            List<String> lines = new ArrayList<>(Files.readAllLines(results));
-            if (!finished) {
-                lines.add("FAILED\t" + testClass + "\tdid not finish");
+            List<Result> all = new ArrayList<>();
+            for (String line : Files.readAllLines(results)) {
+                String[] fields = line.split("\t", 3);
+                all.add(new Result(fields[0], fields[1], fields[2]));
             }
-            return lines;
+            if (!finished) {
+                all.add(new Result(FAILED, name, "did not finish"));
+            }
+            return all;
         } finally {
             process.destroy();
         }

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
@@ -37,47 +39,61 @@ final class Runner implements TestExecutionListener {
 
     private static final Map<String, String> MILLRACE_TIMING = timing("1000", "100", "100", "500");
 
+    /** These stop "the broker" and assert that it was the only one. */
+    static final Pattern SINGLE_BROKER = Pattern.compile("CloseOnBrokerShutdown|LeaderRestartWithoutLeadershipChange");
+
+    private static final Duration TEST_TIMEOUT = Duration.ofMinutes(5);
+
     private static final Map<String, Boolean> COMBINED = new HashMap<>();
     private static volatile String current = "";
     private static volatile String skipped;
-    private static volatile Map<String, String> defaults;
+    private static volatile boolean singleRequests;
 
     private final PrintStream results;
     private long began;
+    private int returnedClusters;
+    private CompletableFuture<Void> running = new CompletableFuture<>();
 
     private Runner(PrintStream results) {
         this.results = results;
     }
 
-    /** @param arguments the result file, then the test classes */
+    /** @param arguments the result file, then the lines of {@code classes.txt} to run */
     public static void main(String[] arguments) throws IOException {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        PostDiscoveryFilter selected =
-                test -> FilterResult.includedIf(!(test.getSource().orElse(null) instanceof MethodSource method)
-                        || (ONLY.matcher(name(method)).find()
-                                && !method.getMethodName().startsWith("testClassic")));
         try (PrintStream results =
                 new PrintStream(new FileOutputStream(arguments[0], true), true, StandardCharsets.UTF_8)) {
-            for (String testClass : List.of(arguments).subList(1, arguments.length)) {
-                defaults = testClass.startsWith("kafka.server.") ? KAFKA_TIMING : MILLRACE_TIMING;
-                LauncherFactory.create()
-                        .execute(
-                                LauncherDiscoveryRequestBuilder.request()
-                                        .selectors(DiscoverySelectors.selectClass(testClass))
-                                        .filters(selected)
-                                        .configurationParameter(
-                                                "junit.jupiter.extensions.autodetection.enabled", "true")
-                                        // Kafka's limits do not allow for the start of several processes.
-                                        .configurationParameter("junit.jupiter.execution.timeout.mode", "disabled")
-                                        .build(),
-                                new Runner(results));
+            for (String selection : List.of(arguments).subList(1, arguments.length)) {
+                String[] parts = selection.split("#", 2);
+                run(parts[0], Pattern.compile(parts.length == 1 ? "" : parts[1]), results);
             }
         }
         ClusterPool.close();
         // A failed test may have left threads behind.
         System.exit(0);
+    }
+
+    private static void run(String testClass, Pattern methods, PrintStream results) {
+        singleRequests = testClass.startsWith("kafka.server.");
+        PostDiscoveryFilter selected =
+                test -> FilterResult.includedIf(!(test.getSource().orElse(null) instanceof MethodSource method)
+                        || (ONLY.matcher(name(method)).find()
+                                && methods.matcher(method.getMethodName()).find()
+                                && !method.getMethodName().startsWith("testClassic")));
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectClass(testClass))
+                                .filters(selected)
+                                .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                                .configurationParameter(
+                                        "junit.jupiter.testmethod.order.default", ByClusterSettings.class.getName())
+                                // Kafka's limits do not allow for the start of several processes.
+                                .configurationParameter("junit.jupiter.execution.timeout.mode", "disabled")
+                                .build(),
+                        new Runner(results));
     }
 
     private static Map<String, String> timing(
@@ -101,7 +117,16 @@ final class Runner implements TestExecutionListener {
 
     /** Returns the server properties that apply unless the current test sets them. */
     static Map<String, String> defaults() {
-        return defaults;
+        return singleRequests ? KAFKA_TIMING : MILLRACE_TIMING;
+    }
+
+    /** Tests of single requests send them to the first broker, and take it for the leader and the coordinator. */
+    static boolean needsDeclaredNodes() {
+        return singleRequests || SINGLE_BROKER.matcher(current).find();
+    }
+
+    static String current() {
+        return current;
     }
 
     static RuntimeException skip(String reason) {
@@ -126,10 +151,21 @@ final class Runner implements TestExecutionListener {
         current = test.getSource().orElse(null) instanceof MethodSource method ? name(method) : test.getDisplayName();
         skipped = null;
         began = System.nanoTime();
+        returnedClusters = ClusterPool.returned();
+        if (test.isTest()) {
+            Thread thread = Thread.currentThread();
+            running = new CompletableFuture<>();
+            var _ = running.orTimeout(TEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .exceptionally(_ -> {
+                        thread.interrupt();
+                        return null;
+                    });
+        }
     }
 
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        running.complete(null);
         if (skipped != null) {
             if (!skipped.equals(REPEATED)) {
                 write("SKIPPED", skipped);
@@ -138,7 +174,8 @@ final class Runner implements TestExecutionListener {
             System.err.println("FAILED " + test.getUniqueId());
             result.getThrowable().get().printStackTrace();
             write("FAILED", result.getThrowable().get().toString());
-        } else if (test.isTest()) {
+        } else if (test.isTest() && ClusterPool.taken() > returnedClusters) {
+            // The classes also have unit tests, which say nothing about the nodes.
             write("PASSED", Duration.ofNanos(System.nanoTime() - began).toMillis() + " ms");
         }
         skipped = null;
