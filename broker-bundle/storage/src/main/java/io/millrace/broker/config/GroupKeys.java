@@ -120,8 +120,8 @@ public final class GroupKeys {
                 long most = bound(bounds.mostKey(), bounds.most(), node);
                 long number = Long.parseLong(value);
                 if (number < least || number > most) {
-                    throw new InvalidConfigurationException("Invalid value " + value + " for configuration " + name + ": it must be " + least + " to " + most
-                            + " (" + bounds.leastKey() + ", " + bounds.mostKey() + ")");
+                    throw new InvalidConfigurationException(name + " must be " + (number < least ? "greater than or equal to " + bounds.leastKey()
+                            : "less than or equal to " + bounds.mostKey()) + ": " + value + " is not within " + least + " to " + most);
                 }
             }
         });
@@ -139,8 +139,8 @@ public final class GroupKeys {
             long heartbeat = Long.parseLong(value(kind + ".heartbeat.interval.ms", set, node));
             long session = Long.parseLong(value(kind + ".session.timeout.ms", set, node));
             if (heartbeat >= session) {
-                throw new InvalidConfigurationException(kind + ".heartbeat.interval.ms (" + heartbeat + ") must be less than " + kind + ".session.timeout.ms ("
-                        + session + ")");
+                throw new InvalidConfigurationException(kind + ".session.timeout.ms must be greater than " + kind + ".heartbeat.interval.ms, but they are "
+                        + session + " and " + heartbeat);
             }
         }
     }
