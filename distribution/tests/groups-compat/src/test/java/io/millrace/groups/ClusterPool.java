@@ -24,10 +24,16 @@ public final class ClusterPool {
     /** 0 gives each test as many nodes as it declares, which is cheaper. */
     private static final int NODES = Integer.getInteger("upstream.nodes", 3);
 
-    /** Settings of Kafka's internals and its controller, and those that only suit its internal topics to a small cluster. */
-    private static final Pattern IRRELEVANT = Pattern.compile(".*\\.(replication\\.factor|min\\.isr)|unstable\\..*"
-        + "|log\\.initial\\.task\\.delay\\.ms|group\\.share\\.persister\\.class\\.name|controlled\\.shutdown\\.enable"
-        + "|file\\.delete\\.delay\\.ms|unclean\\.leader\\.election\\.interval\\.ms|broker\\..*\\.ms");
+    /** Settings of Kafka's internals, and those that only suit its internal topics to a small cluster. */
+    private static final Pattern IRRELEVANT = Pattern.compile(String.join(
+            "|",
+            ".*\\.(replication\\.factor|min\\.isr)",
+            "unstable\\..*",
+            "broker\\..*\\.ms",
+            "(log\\.initial\\.task|file\\.delete)\\.delay\\.ms",
+            "unclean\\.leader\\.election\\.interval\\.ms",
+            "group\\.share\\.persister\\.class\\.name",
+            "controlled\\.shutdown\\.enable"));
 
     private static final Deque<Idle> IDLE = new ArrayDeque<>();
 

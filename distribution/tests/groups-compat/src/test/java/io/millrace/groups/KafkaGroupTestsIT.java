@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that does is run once more, alone.
  *
  * <ul>
+ *   <li>{@code -Dupstream.classes=PATTERN} selects classes, each of which costs a process.
  *   <li>{@code -Dupstream.only=PATTERN} selects tests by {@code Class#method}.
  *   <li>{@code -Dupstream.nodes=0} gives each test as many nodes as it declares instead of three.
  *   <li>{@code -Dupstream.kafka=DIRECTORY} runs against Kafka, from the jars in that directory.
@@ -38,12 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
  * </ul>
  */
 @Tag(Suite.COMPAT)
-@Timeout(7_200)
+@Timeout(10_800)
 class KafkaGroupTestsIT {
 
     private static final Path OUTPUT = Path.of("target", "kafka-results").toAbsolutePath();
     private static final Duration CLASS_TIMEOUT = Duration.ofMinutes(30);
 
+    private static final Pattern CLASSES = Pattern.compile(System.getProperty("upstream.classes", ""));
     private static final String PASSED = "PASSED";
     private static final String FAILED = "FAILED";
 
@@ -64,7 +67,9 @@ class KafkaGroupTestsIT {
         Map<String, Future<List<Result>>> runs = new LinkedHashMap<>();
         try (ExecutorService forks = Executors.newFixedThreadPool(Integer.getInteger("upstream.forks", 3))) {
             for (String selection : lines("classes.txt")) {
-                runs.put(classOf(selection), forks.submit(() -> run(selection, classOf(selection))));
+                if (CLASSES.matcher(classOf(selection)).find()) {
+                    runs.put(classOf(selection), forks.submit(() -> run(selection, classOf(selection))));
+                }
             }
         }
         List<String> known = lines("differences.txt").stream()

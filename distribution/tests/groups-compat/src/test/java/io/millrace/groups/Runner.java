@@ -34,7 +34,7 @@ final class Runner implements TestExecutionListener {
     /** Selects tests by {@code Class#method}. */
     private static final Pattern ONLY = Pattern.compile(System.getProperty("upstream.only", ""));
 
-    /** The tests of single requests expect Kafka's timing; the others run sooner with Millrace's. */
+    /** The tests of single requests and of kafka-configs expect Kafka's timing; the others run sooner with Millrace's. */
     private static final Map<String, String> KAFKA_TIMING = timing("5000", "5000", "1000", "3000");
 
     private static final Map<String, String> MILLRACE_TIMING = timing("1000", "100", "100", "500");
@@ -117,7 +117,7 @@ final class Runner implements TestExecutionListener {
 
     /** Returns the server properties that apply unless the current test sets them. */
     static Map<String, String> defaults() {
-        return singleRequests ? KAFKA_TIMING : MILLRACE_TIMING;
+        return singleRequests || current.startsWith("ConfigCommand") ? KAFKA_TIMING : MILLRACE_TIMING;
     }
 
     /** Tests of single requests send them to the first broker, and take it for the leader and the coordinator. */
