@@ -37,6 +37,7 @@ final class LiveView {
         this.database = database;
         this.writer = writer;
         this.rest = rest;
+        this.lastInserted = writer.inserted();
     }
 
     /** Prints a text once, or keeps it at the bottom of the screen. */
