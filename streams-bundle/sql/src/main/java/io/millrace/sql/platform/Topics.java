@@ -27,6 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Creates, deletes and inspects topics and consumer groups with the platform's rights. Thread-safe. */
@@ -140,7 +141,7 @@ public record Topics(Node node) {
                 node.admin().deleteTopics(topics).topicNameValues().values()) {
             try {
                 Node.await(deletion);
-            } catch (UnknownTopicOrPartitionException _) {
+            } catch (UnknownTopicOrPartitionException | UnknownTopicIdException _) {
                 continue;
             }
         }
