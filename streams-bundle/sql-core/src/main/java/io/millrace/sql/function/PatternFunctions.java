@@ -148,8 +148,9 @@ final class PatternFunctions {
     }
 
     private static Object firstMatch(Arguments in, String flags) {
-        Matcher match = regex(in, flags, false).matcher(in.text(0));
-        return match.find() ? groups(match) : null;
+        RegularExpression regex = regex(in, flags, false);
+        Matcher match = regex.matcher(in.text(0));
+        return regex.findFirst(match, in.text(0)) ? groups(match) : null;
     }
 
     /** Finds the next match. After an empty one, the search skips a whole code point. */

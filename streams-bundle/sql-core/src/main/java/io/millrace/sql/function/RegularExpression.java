@@ -6,6 +6,7 @@ import com.google.re2j.PatternSyntaxException;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
@@ -19,23 +20,32 @@ final class RegularExpression {
             java.util.regex.Pattern.compile("\\{(\\d{1,3})(?:,(\\d{0,3}))?}");
 
     private final Pattern pattern;
+    private final RequiredText required;
     private boolean hasLazyQuantifier;
 
     RegularExpression(String source, boolean ignoreCase) {
         if (ignoreCase && source.chars().anyMatch(c -> c > 127)) {
             throw SqlException.unsupported("a case-insensitive regular expression with characters other than ASCII");
         }
+        List<String> tokens = new ArrayList<>();
         try {
             pattern = Pattern.compile(
-                    translate(source),
+                    translate(source, tokens),
                     Pattern.DOTALL | Pattern.LONGEST_MATCH | (ignoreCase ? Pattern.CASE_INSENSITIVE : 0));
         } catch (PatternSyntaxException e) {
             throw SqlState.INVALID_REGULAR_EXPRESSION.error("invalid regular expression: " + e.getDescription());
         }
+        required = ignoreCase ? RequiredText.NONE : RequiredText.of(tokens);
     }
 
     boolean isFoundIn(String text) {
-        return pattern.matcher(text).find();
+        return findFirst(pattern.matcher(text), text);
+    }
+
+    /** As {@link Matcher#find()} on a new matcher of the text. */
+    boolean findFirst(Matcher matcher, String text) {
+        int start = required.earliestStart(text);
+        return start >= 0 && matcher.find(start);
     }
 
     /** Returns a matcher for callers that use the extent of a match. */
@@ -46,7 +56,8 @@ final class RegularExpression {
         return pattern.matcher(text);
     }
 
-    private String translate(String source) {
+    /** @param tokens receives those outside bracket expressions, and the opening of each */
+    private String translate(String source, List<String> tokens) {
         StringBuilder out = new StringBuilder();
         // The compiled size of each open group so far, and that of the last item, which a bound multiplies.
         Deque<Long> outer = new ArrayDeque<>();
@@ -60,6 +71,9 @@ final class RegularExpression {
             String token = source.substring(at, end);
             out.append(token.startsWith("\\") ? escape(token, inBrackets) : token);
             at = end;
+            if (!inBrackets) {
+                tokens.add(token);
+            }
             boolean quantifier =
                     !inBrackets && ("*+?".contains(token) || (token.startsWith("{") && token.length() > 1));
             hasLazyQuantifier |= quantifier && afterQuantifier;
