@@ -159,9 +159,25 @@ final class TextFunctions {
         if (position == 0) {
             throw SqlState.INVALID_PARAMETER_VALUE.error("field position must not be zero");
         }
+        if (position > 0 && !delimiter.isEmpty()) {
+            return partFromStart(text, delimiter, position);
+        }
         List<String> parts = split(text, delimiter);
         long index = position > 0 ? position - 1 : parts.size() + position;
         return index >= 0 && index < parts.size() ? parts.get((int) index) : "";
+    }
+
+    private static String partFromStart(String text, String delimiter, long position) {
+        int start = 0;
+        int end = text.indexOf(delimiter);
+        for (long part = 1; part < position; part++) {
+            if (end < 0) {
+                return "";
+            }
+            start = end + delimiter.length();
+            end = text.indexOf(delimiter, start);
+        }
+        return text.substring(start, end < 0 ? text.length() : end);
     }
 
     private static Object toArray(Arguments in) {
