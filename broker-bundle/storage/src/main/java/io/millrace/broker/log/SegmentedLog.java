@@ -203,6 +203,10 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public void allowReads(CommitTracker by, long offset) {
+        if (offset <= offsets.highWatermark()) {
+            // Most calls change nothing, and would only wait behind an append.
+            return;
+        }
         locks.appending().lock();
         try {
             if (role.commitTracker() != by || !offsets.raiseLimit(offset)) {
