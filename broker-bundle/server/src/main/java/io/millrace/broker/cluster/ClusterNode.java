@@ -363,7 +363,7 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Replicates the partitions that this node leads to a follower. */
-    void replicateTo(Hello follower, PeerStream stream) throws IOException {
+    void replicateTo(Hello follower, PeerStream stream) throws InterruptedException {
         replicas.replicateTo(follower, stream);
     }
 

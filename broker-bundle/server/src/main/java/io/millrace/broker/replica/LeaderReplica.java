@@ -24,7 +24,9 @@ final class LeaderReplica implements CommitTracker {
     /** Is notified when a partition has something new for followers. Must be quick and must not block. */
     @FunctionalInterface
     interface Listener {
-        void onUpdate(PartitionId partition);
+
+        /** @param urgent whether a client waits until the followers have it */
+        void onUpdate(PartitionId partition, boolean urgent);
     }
 
     private final PartitionId id;
@@ -138,7 +140,7 @@ final class LeaderReplica implements CommitTracker {
     @Override
     public void appended(boolean awaited) {
         updateState(() -> state.appended(log.endOffset(), awaited, clock.getAsLong()));
-        followers.forEach(follower -> follower.onUpdate(id));
+        followers.forEach(follower -> follower.onUpdate(id, awaited));
     }
 
     /** Called when more of the log may be on stable storage. */
@@ -158,7 +160,7 @@ final class LeaderReplica implements CommitTracker {
     CompletableFuture<Errors> deleted(long offset) {
         CompletableFuture<Errors> future = new CompletableFuture<>();
         updateState(() -> state.awaitDeleted(offset, future::complete));
-        followers.forEach(follower -> follower.onUpdate(id));
+        followers.forEach(follower -> follower.onUpdate(id, true));
         return future;
     }
 
@@ -185,7 +187,7 @@ final class LeaderReplica implements CommitTracker {
         isLatestOffsetKnown = isKnown;
         due.forEach(Runnable::run);
         if (announcesHighWatermarks && readable > before) {
-            followers.forEach(follower -> follower.onUpdate(id));
+            followers.forEach(follower -> follower.onUpdate(id, true));
         }
     }
 

@@ -291,7 +291,7 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
     }
 
     /** Replicates to a follower until the connection closes. */
-    public void replicateTo(Hello follower, PeerStream stream) throws IOException {
+    public void replicateTo(Hello follower, PeerStream stream) throws InterruptedException {
         new ReplicaSender(follower, stream, leaderReplicas::get, throttle, moveThrottle).serve();
     }
 

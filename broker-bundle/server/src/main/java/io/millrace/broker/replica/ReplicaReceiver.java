@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The follower's side of replication from one leader, for all partitions that it leads. One thread applies what the
- * leader sends. Another acknowledges progress: after an append, and again when the records are on stable storage.
- * Thread-safe.
+ * The follower's side of replication from one leader, for all partitions that it leads. One thread applies and
+ * acknowledges what the leader sends. Another acknowledges later progress, such as records that have reached stable
+ * storage. Thread-safe.
  */
 final class ReplicaReceiver implements AutoCloseable {
 
@@ -32,6 +32,10 @@ final class ReplicaReceiver implements AutoCloseable {
     private final ReplicaManager.Dialer dialer;
     /** Partitions that failed to apply the last request. Confined to the receiver thread. */
     private final Set<PartitionId> failing = new HashSet<>();
+    /** Held while an acknowledgement is built and written, so that an older one cannot overtake a newer one. */
+    private final Object ackLock = new Object();
+    /** The receiver thread while it applies a request. It acknowledges afterwards, so it wakes no other thread. */
+    private volatile Thread applying;
     /** Guarded by {@code this}, as are the following fields. */
     private final Map<PartitionId, FollowerReplica> replicas = new HashMap<>();
 
@@ -46,8 +50,8 @@ final class ReplicaReceiver implements AutoCloseable {
     ReplicaReceiver(int leader, ReplicaManager.Dialer dialer) {
         this.leader = leader;
         this.dialer = dialer;
-        Thread.ofVirtual().name("replica receiver from node " + leader).start(this::receive);
-        Thread.ofVirtual().name("replica acks to node " + leader).start(this::sendAcks);
+        ReplicationThreads.start("replica receiver from node " + leader, this::receive);
+        ReplicationThreads.start("replica acks to node " + leader, this::sendAcks);
     }
 
     synchronized void add(FollowerReplica partition) {
@@ -78,7 +82,7 @@ final class ReplicaReceiver implements AutoCloseable {
     }
 
     synchronized void scheduleAck(PartitionId partition) {
-        if (pendingAcks.add(partition)) {
+        if (pendingAcks.add(partition) && Thread.currentThread() != applying) {
             notifyAll();
         }
     }
@@ -88,7 +92,14 @@ final class ReplicaReceiver implements AutoCloseable {
         while (!isClosed()) {
             try (PeerStream connected = connect()) {
                 while (true) {
-                    apply(connected.read(buffer));
+                    ByteBuffer request = connected.read(buffer);
+                    applying = Thread.currentThread();
+                    try {
+                        apply(request);
+                    } finally {
+                        applying = null;
+                    }
+                    acknowledge();
                 }
             } catch (IOException e) {
                 LOG.debug("replication from leader {} disconnected: {}", leader, e.toString());
@@ -169,7 +180,6 @@ final class ReplicaReceiver implements AutoCloseable {
         synchronized (this) {
             appliedSequence = request.sequence();
             pendingAcks.addAll(done);
-            notifyAll();
         }
     }
 
@@ -204,26 +214,37 @@ final class ReplicaReceiver implements AutoCloseable {
 
     private void sendAcks() {
         try {
-            while (true) {
-                PeerStream to;
-                long sequence;
-                List<PartitionId> partitions;
-                synchronized (this) {
-                    while (!closed && (stream == null || pendingAcks.isEmpty() && appliedSequence == ackedSequence)) {
-                        wait();
-                    }
-                    if (closed) {
-                        return;
-                    }
-                    to = stream;
-                    sequence = appliedSequence;
-                    partitions = List.copyOf(pendingAcks);
-                    pendingAcks.clear();
-                }
-                send(to, sequence, partitions);
+            while (awaitProgress()) {
+                acknowledge();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns false once this is closed. */
+    private synchronized boolean awaitProgress() throws InterruptedException {
+        while (!closed && (stream == null || pendingAcks.isEmpty())) {
+            wait();
+        }
+        return !closed;
+    }
+
+    private void acknowledge() {
+        synchronized (ackLock) {
+            PeerStream to;
+            long sequence;
+            List<PartitionId> partitions;
+            synchronized (this) {
+                if (stream == null || pendingAcks.isEmpty() && appliedSequence == ackedSequence) {
+                    return;
+                }
+                to = stream;
+                sequence = appliedSequence;
+                partitions = List.copyOf(pendingAcks);
+                pendingAcks.clear();
+            }
+            send(to, sequence, partitions);
         }
     }
 

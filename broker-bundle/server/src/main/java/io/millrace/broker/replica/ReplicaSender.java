@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Records;
 import org.slf4j.Logger;
@@ -49,7 +48,7 @@ final class ReplicaSender {
     private final Function<PartitionId, LeaderReplica> leaders;
     private final ReplicationThrottle throttle;
     private final MoveThrottle moveThrottle;
-    private final LeaderReplica.Listener listener = this::markReady;
+    private final LeaderReplica.Listener listener = this::onUpdate;
     /** Partitions with a scheduled throttle check. Without this set, each append would start another waiting thread. */
     private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
     /** Partitions with an update that is not urgent. Confined to the sender thread, as are the next three fields. */
@@ -63,6 +62,7 @@ final class ReplicaSender {
     private final Map<PartitionId, FollowerCursor> cursors = new HashMap<>();
 
     private final Set<PartitionId> ready = new LinkedHashSet<>();
+    private final ReplicationLinger linger = new ReplicationLinger();
     private long sentSequence;
     private long ackedSequence;
     private boolean closed;
@@ -82,14 +82,25 @@ final class ReplicaSender {
     }
 
     /** Blocks until the connection closes. */
-    void serve() throws IOException {
-        Thread.ofVirtual().name("replica sender to node " + follower.node()).start(this::send);
+    void serve() throws InterruptedException {
+        try {
+            ReplicationThreads.start("replica sender to node " + follower.node(), this::send);
+            ReplicationThreads.start("replica acks from node " + follower.node(), this::readAcks)
+                    .join();
+        } finally {
+            close();
+        }
+    }
+
+    private void readAcks() {
         try {
             while (true) {
                 onAck(ReplicateAck.read(stream.read()));
             }
-        } finally {
-            close();
+        } catch (IOException e) {
+            LOG.debug("node {} disconnected from replication: {}", follower.node(), e.toString());
+        } catch (RuntimeException e) {
+            LOG.error("cannot process an acknowledgement of node {}, closing the connection", follower.node(), e);
         }
     }
 
@@ -111,7 +122,7 @@ final class ReplicaSender {
                     ready.add(progress.partition());
                 }
             }
-            notifyAll();
+            wakeSender();
         }
     }
 
@@ -154,14 +165,28 @@ final class ReplicaSender {
                 .orElse(null);
     }
 
+    private synchronized void onUpdate(PartitionId partition, boolean urgent) {
+        linger.onUpdate(urgent);
+        markReady(partition);
+    }
+
     private synchronized void markReady(PartitionId partition) {
-        if (cursors.containsKey(partition) && ready.add(partition)) {
+        if (cursors.containsKey(partition)) {
+            ready.add(partition);
+            wakeSender();
+        }
+    }
+
+    /** Wakes the sender only if it may send. Otherwise an acknowledgement or its own timeout does that. */
+    private synchronized void wakeSender() {
+        if (ackedSequence >= sentSequence && linger.remainingMs(now()) == 0) {
             notifyAll();
         }
     }
 
     private void send() {
         try {
+            ReplicateWriter writer = new ReplicateWriter(stream);
             for (Map<PartitionId, FollowerCursor> next = next(); next != null; next = next()) {
                 Prepared prepared = prepare(next);
                 if (prepared.request.parts().isEmpty()) {
@@ -169,12 +194,9 @@ final class ReplicaSender {
                 }
                 synchronized (this) {
                     sentSequence = prepared.request.sequence();
+                    linger.onSend(prepared.bytes, now());
                 }
-                stream.write(prepared.request.header(), prepared.bytes, channel -> {
-                    for (Records records : prepared.records) {
-                        write(records, channel);
-                    }
-                });
+                writer.write(prepared.request, prepared.records, prepared.bytes);
             }
         } catch (IOException e) {
             LOG.debug("replication to node {} stopped: {}", follower.node(), e.toString());
@@ -188,18 +210,28 @@ final class ReplicaSender {
     }
 
     /**
-     * Blocks until there is something to send and the previous request is acknowledged.
+     * Blocks until there is something to send, the previous request is acknowledged and the linger time has passed.
      *
      * @return null once the connection has closed
      */
     private synchronized Map<PartitionId, FollowerCursor> next() throws InterruptedException {
-        while (!closed && (ackedSequence < sentSequence || !isAnyReady())) {
-            // A timed wait costs a timer. While a request is in flight, its acknowledgement ends the wait.
-            wait(pendingUpdates.isEmpty() || ackedSequence < sentSequence ? 0 : UPDATE_INTERVAL_MS);
+        while (!closed) {
+            long lingerMs = linger.remainingMs(now());
+            if (lingerMs > 0) {
+                wait(lingerMs);
+            } else if (ackedSequence < sentSequence) {
+                wait();
+            } else if (isAnyReady()) {
+                return takeReady();
+            } else {
+                wait(pendingUpdates.isEmpty() ? 0 : UPDATE_INTERVAL_MS);
+            }
         }
-        if (closed) {
-            return null;
-        }
+        return null;
+    }
+
+    private Map<PartitionId, FollowerCursor> takeReady() {
+        linger.onPrepare();
         Map<PartitionId, FollowerCursor> next = new LinkedHashMap<>();
         for (PartitionId partition : ready) {
             next.put(partition, cursors.get(partition));
@@ -319,18 +351,6 @@ final class ReplicaSender {
         return position.offset() < log.startOffset() || position.offset() >= end
                 ? MemoryRecords.EMPTY
                 : log.read(position.offset(), MAX_PARTITION_BYTES, end, true);
-    }
-
-    private static void write(Records records, TransferableChannel channel) throws IOException {
-        int size = records.sizeInBytes();
-        for (int written = 0; written < size; ) {
-            int more = records.writeTo(channel, written, size - written);
-            if (more <= 0) {
-                // The segment was truncated meanwhile. The follower would misread the following bytes as records.
-                throw new IOException("the segment was truncated while its records were being sent");
-            }
-            written += more;
-        }
     }
 
     private void close() {
