@@ -6,9 +6,12 @@ import static io.millrace.broker.replica.ReplicationLinger.MIN_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class ReplicationLingerTest {
 
     private final ReplicationLinger linger = new ReplicationLinger();
