@@ -227,8 +227,8 @@ class SqlIT {
     void stateLargerThanTheHeapIsOnDiskAndSurvivesAKill() throws Exception {
         Map<String, String> smallHeap = Map.of("MILLRACE_OPTS", "-Xmx128m -XX:TieredStopAtLevel=1");
         String query = "SELECT c.region, count(*) AS n, sum(length(d.body)) AS bytes, sum(d.id) AS ids FROM"
-            + " shop.documents d JOIN shop.customers c ON c.id = d.customer AND d.body <> coalesce(c.region, '') GROUP"
-            + " BY 1";
+                + " shop.documents d JOIN shop.customers c ON c.id = d.customer AND d.body <> coalesce(c.region, '') GROUP"
+                + " BY 1";
         // The view keeps these 100 MB twice: as the last row of each key, and in the join.
         shop.source.run("""
             CREATE TABLE documents (id int PRIMARY KEY, customer int, body text);
