@@ -47,6 +47,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void aRestoredNodeHasTheRecordsOffsetsAndSettingsOfTheBackup() throws Exception {
         Millrace original = start("original");
         TopicPartition steps = new TopicPartition(BackupLedger.FIRST_STEPS, 0);

@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,7 @@ class ClusterIT {
     Path directory;
 
     @Test
+    @Tag(Suite.COMPAT)
     void everyNodeReportsAllNodesAndHasTheSamePlugins() throws Exception {
         Path early = PluginFile.sample("1").writeTo(directory.resolve("early-1.0.0.jar"));
         Path late = PluginFile.sample("1").writeTo(directory.resolve("late-1.0.0.jar"));

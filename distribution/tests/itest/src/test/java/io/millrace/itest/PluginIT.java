@@ -28,6 +28,7 @@ class PluginIT {
     private Path folder;
 
     @Test
+    @Tag(Suite.COMPAT)
     void connectFileIsInstalledRunsAndIsRemovedWhileOthersRunOn() throws Exception {
         Path data = folder.resolve("data");
         Path connectFile = Path.of("target", "plugins", "connect-file.jar").toAbsolutePath();
