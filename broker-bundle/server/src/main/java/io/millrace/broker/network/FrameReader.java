@@ -20,7 +20,7 @@ final class FrameReader {
     /** A heap buffer is read through a direct one of the same size, which the JDK keeps per thread: so none is large. */
     private static final int CHUNK = 128 * 1024;
     /** A frame that is not larger can be put where the one before was. */
-    static final int KEPT = 256 * 1024;
+    static final int KEPT = 512 * 1024;
     private static final long BUSY = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReadableByteChannel channel;
