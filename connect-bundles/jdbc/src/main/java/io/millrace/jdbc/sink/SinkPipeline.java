@@ -204,8 +204,8 @@ public final class SinkPipeline {
     private void drain() {
         awaitInFlight();
         if (queued != null) {
-            writeSynchronously(queued.records());
-            queued = null;
+            startQueued();
+            awaitInFlight();
         }
     }
 
