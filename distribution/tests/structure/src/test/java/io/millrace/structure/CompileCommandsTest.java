@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class CompileCommandsTest {
 
     private static final String CUT = "dontinline ";
-    private static final Pattern LIMIT = Pattern.compile("MemLimit,(.+)::(.+),\\d+m");
+    private static final Pattern LIMIT = Pattern.compile("MaxNodeLimit,(.+)::(.+),1000");
 
     @Test
     void everyCommandIsOfAMethodThatThereIs() throws IOException, ClassNotFoundException {
@@ -38,10 +38,21 @@ class CompileCommandsTest {
         for (String line : lines.subList(1 + cuts.size(), lines.size())) {
             Matcher limit = LIMIT.matcher(line);
             assertThat(limit.matches()).as(line).isTrue();
+            if (limit.group(1).endsWith(".*")) {
+                String name = limit.group(1).substring(0, limit.group(1).length() - 2);
+                assertThat(packages()).as(line).anyMatch(known -> known.equals(name) || known.startsWith(name + "."));
+                continue;
+            }
             // Of the JDK and the framework, which are not among the classes looked at otherwise.
             Method[] methods = Class.forName(limit.group(1), false, getClass().getClassLoader()).getDeclaredMethods();
             assertThat(Stream.of(methods).map(Method::getName)).as(line).anyMatch(name -> limit.group(2).equals("*") || limit.group(2).equals(name));
         }
+    }
+
+    /** Returns the packages of the JDK, and the framework's main one. */
+    private static Stream<String> packages() throws ClassNotFoundException {
+        return Stream.concat(ModuleLayer.boot().modules().stream().flatMap(module -> module.getPackages().stream()),
+                Stream.of(Class.forName("org.apache.felix.framework.Felix").getPackageName()));
     }
 
     private static Set<String> methods() {
