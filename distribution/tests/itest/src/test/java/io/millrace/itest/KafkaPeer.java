@@ -115,12 +115,19 @@ final class KafkaPeer implements AutoCloseable {
     }
 
     void start() throws Exception {
-        start(command("512m", "kafka.Kafka", properties().toString()));
+        fork(command("512m", "kafka.Kafka", properties().toString()));
+        awaitListening();
     }
 
     /** With the options of Kafka's own script. */
     void startAsUsual() throws Exception {
-        start(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1G", "-Xms1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
+        forkAsUsual();
+        awaitListening();
+    }
+
+    /** As {@link #startAsUsual}, but does not wait. */
+    void forkAsUsual() throws IOException {
+        fork(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1G", "-Xms1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
                 System.getProperty("kafka.peer.libs") + "/*", "kafka.Kafka", properties().toString()));
     }
@@ -129,10 +136,13 @@ final class KafkaPeer implements AutoCloseable {
         return process.toHandle();
     }
 
-    private void start(List<String> command) throws Exception {
-        Path output = folder.resolve("kafka.out");
+    private void fork(List<String> command) throws IOException {
         process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile())).start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("kafka.out").toFile())).start();
+    }
+
+    void awaitListening() throws Exception {
+        Path output = folder.resolve("kafka.out");
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!accepts()) {
             assertThat(process.isAlive()).as("Kafka runs: %s", Files.readString(output)).isTrue();

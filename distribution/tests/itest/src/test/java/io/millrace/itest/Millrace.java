@@ -52,6 +52,13 @@ final class Millrace implements AutoCloseable {
         return run(line, data.toAbsolutePath().getParent(), kafka, http);
     }
 
+    /** Forks {@code bin/millrace start} on a port that clients know already, and does not wait for anything. */
+    static Millrace forkOn(int kafka, Path data) {
+        int http = freePort();
+        List<String> line = List.of(script().toString(), "start", "--data", data.toString(), "--listen", "127.0.0.1:" + kafka, "--http", "127.0.0.1:" + http);
+        return run(line, data.toAbsolutePath().getParent(), kafka, http);
+    }
+
     /** Forks {@code bin/millrace start} and returns when the broker accepts connections and REST answers. */
     static Millrace start(Path data, String... options) {
         String[] command = new String[options.length + 1];

@@ -1,0 +1,128 @@
+package io.millrace.itest;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/** The nodes of Millrace or of Apache Kafka in a comparison, each with its default settings and JVM options. */
+final class ComparedCluster implements AutoCloseable {
+
+    static final String MILLRACE = "Millrace";
+    static final String KAFKA = "Kafka";
+
+    private final String name;
+    private final String bootstrap;
+    private final List<ProcessHandle> nodes;
+    private final Admin admin;
+    private int topics;
+
+    private ComparedCluster(String name, String bootstrap, List<ProcessHandle> nodes) {
+        this.name = name;
+        this.bootstrap = bootstrap;
+        this.nodes = nodes;
+        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+    }
+
+    static ComparedCluster millrace(Path directory, int size) {
+        List<Millrace> nodes = new ArrayList<>();
+        try {
+            for (int i = 0; i < size; i++) {
+                List<String> join =
+                        i == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap());
+                nodes.add(Millrace.startOn(Millrace.freePort(), directory.resolve("node-" + i), join));
+            }
+        } catch (RuntimeException | AssertionError e) {
+            nodes.forEach(Millrace::close);
+            throw e;
+        }
+        return new ComparedCluster(
+                MILLRACE,
+                nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(",")),
+                nodes.stream()
+                        .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
+                        .toList());
+    }
+
+    static ComparedCluster kafka(Path directory, int size) throws Exception {
+        List<KafkaPeer> nodes =
+                size == 1 ? List.of(KafkaPeer.format(directory)) : KafkaPeer.formatCluster(directory, size);
+        try {
+            for (KafkaPeer node : nodes) {
+                node.forkAsUsual();
+            }
+            for (KafkaPeer node : nodes) {
+                node.awaitListening();
+            }
+        } catch (Exception | AssertionError e) {
+            for (KafkaPeer node : nodes) {
+                node.close();
+            }
+            throw e;
+        }
+        return new ComparedCluster(
+                KAFKA,
+                nodes.stream().map(KafkaPeer::bootstrap).collect(Collectors.joining(",")),
+                nodes.stream().map(KafkaPeer::handle).toList());
+    }
+
+    String name() {
+        return name;
+    }
+
+    String bootstrap() {
+        return bootstrap;
+    }
+
+    /** Creates a topic with a replica on every node. */
+    String createTopic(int partitions) throws ExecutionException, InterruptedException {
+        String topic = "load-" + topics++;
+        NewTopic spec = new NewTopic(topic, partitions, (short) nodes.size())
+                .configs(Map.of("min.insync.replicas", Integer.toString(Math.min(2, nodes.size()))));
+        admin.createTopics(Set.of(spec)).all().get();
+        return topic;
+    }
+
+    void deleteTopic(String topic) throws ExecutionException, InterruptedException {
+        admin.deleteTopics(Set.of(topic)).all().get();
+    }
+
+    /** Returns the CPU time of all nodes so far, in user and kernel mode. */
+    long cpuNanos() {
+        return nodes.stream()
+                .mapToLong(node -> node.info().totalCpuDuration().orElseThrow().toNanos())
+                .sum();
+    }
+
+    /** Returns the sum of the nodes' peak resident memory. */
+    double peakMegabytes() {
+        return nodes.stream().mapToDouble(node -> peakMegabytes(node.pid())).sum();
+    }
+
+    static double peakMegabytes(long pid) {
+        try {
+            String line = Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
+                    .filter(field -> field.startsWith("VmHWM:"))
+                    .findFirst()
+                    .orElseThrow();
+            return Long.parseLong(line.replaceAll("\\D", "")) * 1024 / 1e6;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+        nodes.forEach(ProcessHandle::destroyForcibly);
+        nodes.forEach(node -> node.onExit().join());
+    }
+}
