@@ -138,6 +138,7 @@ class BrokerComparisonIT {
                         Path files = Files.createDirectory(directory.resolve("bare"));
                         report(workload, "bare disk").add(BareDisk.measure(files, nodes, LARGE, MEASURED));
                         OperatorActions.delete(files);
+                        assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
                     }
                 }
             }

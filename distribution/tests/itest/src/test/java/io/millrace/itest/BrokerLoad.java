@@ -134,7 +134,7 @@ final class BrokerLoad {
     }
 
     private Rate measure(int clients, Callable<Void> client) throws Exception {
-        // Otherwise the writeback of the previous run would compete with this one.
+        // Otherwise the writeback of a backlog would compete with its consumer.
         assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
             List<Future<Void>> running = IntStream.range(0, clients)

@@ -1,32 +1,40 @@
 package io.millrace.itest;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** The nodes of Millrace or of Apache Kafka in a comparison, each with its default settings and JVM options. */
+/** The nodes of Millrace or of Apache Kafka in a comparison, each with its default settings and JVM options. Only deleted files go at once. */
 final class ComparedCluster implements AutoCloseable {
 
     static final String MILLRACE = "Millrace";
     static final String KAFKA = "Kafka";
 
+    private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(90);
+
     private final String name;
+    private final Path directory;
     private final String bootstrap;
     private final List<ProcessHandle> nodes;
     private final Admin admin;
     private int topics;
 
-    private ComparedCluster(String name, String bootstrap, List<ProcessHandle> nodes) {
+    private ComparedCluster(String name, Path directory, String bootstrap, List<ProcessHandle> nodes) {
         this.name = name;
+        this.directory = directory;
         this.bootstrap = bootstrap;
         this.nodes = nodes;
         this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
@@ -38,7 +46,9 @@ final class ComparedCluster implements AutoCloseable {
             for (int i = 0; i < size; i++) {
                 List<String> join =
                         i == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap());
-                nodes.add(Millrace.startOn(Millrace.freePort(), directory.resolve("node-" + i), join));
+                List<String> options = new ArrayList<>(join);
+                options.addAll(List.of("--set", "log.segment.delete.delay.ms=0"));
+                nodes.add(Millrace.startOn(Millrace.freePort(), directory.resolve("node-" + i), options));
             }
         } catch (RuntimeException | AssertionError e) {
             nodes.forEach(Millrace::close);
@@ -46,6 +56,7 @@ final class ComparedCluster implements AutoCloseable {
         }
         return new ComparedCluster(
                 MILLRACE,
+                directory,
                 nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(",")),
                 nodes.stream()
                         .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
@@ -57,6 +68,7 @@ final class ComparedCluster implements AutoCloseable {
                 size == 1 ? List.of(KafkaPeer.format(directory)) : KafkaPeer.formatCluster(directory, size);
         try {
             for (KafkaPeer node : nodes) {
+                node.set("log.segment.delete.delay.ms", "0");
                 node.forkAsUsual();
             }
             for (KafkaPeer node : nodes) {
@@ -70,6 +82,7 @@ final class ComparedCluster implements AutoCloseable {
         }
         return new ComparedCluster(
                 KAFKA,
+                directory,
                 nodes.stream().map(KafkaPeer::bootstrap).collect(Collectors.joining(",")),
                 nodes.stream().map(KafkaPeer::handle).toList());
     }
@@ -84,15 +97,34 @@ final class ComparedCluster implements AutoCloseable {
 
     /** Creates a topic with a replica on every node. */
     String createTopic(int partitions) throws ExecutionException, InterruptedException {
-        String topic = "load-" + topics++;
+        String topic = "load" + topics++;
         NewTopic spec = new NewTopic(topic, partitions, (short) nodes.size())
                 .configs(Map.of("min.insync.replicas", Integer.toString(Math.min(2, nodes.size()))));
         admin.createTopics(Set.of(spec)).all().get();
         return topic;
     }
 
-    void deleteTopic(String topic) throws ExecutionException, InterruptedException {
+    /** Returns when the files are gone, so that freeing their blocks does not disturb the next measurement. */
+    void deleteTopic(String topic) throws ExecutionException, InterruptedException, IOException {
         admin.deleteTopics(Set.of(topic)).all().get();
+        long start = System.nanoTime();
+        while (hasPartitionOf(topic)) {
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .as("%s deletes %s", name, topic)
+                    .isLessThan(DELETE_TIMEOUT);
+            Pause.aMoment();
+        }
+        assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
+    }
+
+    private boolean hasPartitionOf(String topic) throws IOException {
+        try (Stream<Path> paths = Files.find(
+                directory, 4, (path, _) -> path.getFileName().toString().startsWith(topic + "-"))) {
+            return paths.findAny().isPresent();
+        } catch (UncheckedIOException _) {
+            // A file was deleted during the search.
+            return true;
+        }
     }
 
     /** Returns the CPU time of all nodes so far, in user and kernel mode. */

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -104,6 +105,11 @@ final class KafkaPeer implements AutoCloseable {
 
     private Path properties() {
         return folder.resolve("server.properties");
+    }
+
+    /** Adds a setting for the next start. */
+    void set(String name, String value) throws IOException {
+        Files.writeString(properties(), name + "=" + value + "\n", StandardOpenOption.APPEND);
     }
 
     Path data() {
