@@ -64,6 +64,14 @@ final class GroupCommit implements AutoCloseable {
         return times;
     }
 
+    /** Records an fsync of a log's own segments, which made this many more records durable. */
+    void segmentSynced(long nanos, long records) {
+        times.flushed(nanos, records);
+        if (journal != null) {
+            journal.segmentSynced(nanos);
+        }
+    }
+
     /**
      * Has what was just appended in the journal's next round, without reading it back from the log. It goes to disk when somebody asks for that.
      *

@@ -409,7 +409,7 @@ final class LogFlush implements Journaled {
             if (created) {
                 DurableFile.syncFolder(place.folder().path());
             }
-            place.dir().groupCommit().times().flushed(System.nanoTime() - began, whole.target - before);
+            place.dir().groupCommit().segmentSynced(System.nanoTime() - began, whole.target - before);
             appending.lock();
             try {
                 unflushed.removeAll(dirty.subList(0, dirty.size() - 1));

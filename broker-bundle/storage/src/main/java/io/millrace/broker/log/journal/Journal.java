@@ -113,6 +113,11 @@ public final class Journal implements AutoCloseable {
         largeBatches.bypassed(bytes);
     }
 
+    /** Records how long an fsync of a log's own segment took. Thread-safe. */
+    public void segmentSynced(long nanos) {
+        largeBatches.segmentSynced(nanos);
+    }
+
     /** Whether a round can be written now. If not, that may change soon. @param logs that wait for it */
     public boolean isReady(int logs) {
         if (broken) {
@@ -281,8 +286,9 @@ public final class Journal implements AutoCloseable {
             return;
         }
         try {
+            long began = System.nanoTime();
             current.write(whole);
-            largeBatches.roundWritten(whole.bytes());
+            largeBatches.roundWritten(whole.bytes(), System.nanoTime() - began);
         } catch (IOException | RuntimeException | Error e) {
             // Whatever it was: logs go by what they have put into the round.
             broken = true;

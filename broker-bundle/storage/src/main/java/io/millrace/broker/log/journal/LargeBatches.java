@@ -6,9 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Decides whether new bytes of a log go through the journal or are only synced in the log's own segment. The journal
  * acknowledges sooner, because its writes do not wait for other file system work, but the disk writes every byte twice.
  * That does not matter while the disk keeps up. Many large rounds in a row show that it does not. Large batches then
- * bypass the journal, as long as few logs wait for an fsync.
+ * bypass the journal, as long as few logs wait for an fsync and those fsyncs are clearly faster than the rounds were.
+ * They are not on a disk that is short of operations rather than bandwidth, because an fsync of a growing file also
+ * writes its metadata.
  *
- * <p>Changed by the journal's writer, read by any thread.
+ * <p>Thread-safe. Has no clock: the callers pass durations.
  */
 final class LargeBatches {
 
@@ -26,8 +28,19 @@ final class LargeBatches {
     static final long BYPASS_BYTES = 1024 * 1024 * 1024;
     /** If more logs than this wait for an fsync, one journal write for all of them is faster. */
     static final int MAX_PENDING_SYNCS = 8;
+    /** The mean duration of this many fsyncs is compared with that of the saturated rounds. */
+    static final int SAMPLED_SYNCS = 256;
+    /** Segment fsyncs cost more CPU time than a round, so they must take at most this fraction of its duration. */
+    static final double MAX_SYNC_RATIO = 0.75;
+    /** After fsyncs were too slow, the journal takes this many bytes before they are tried again. */
+    static final long BACKOFF_BYTES = 512 * 1024 * 1024;
 
     private int saturatedRounds;
+    private long saturatedNanos;
+    private long meanRoundNanos;
+    private int syncs;
+    private long syncNanos;
+    private long remainingBackoffBytes;
     private final AtomicLong remainingBypassBytes = new AtomicLong();
 
     /** @param pendingSyncs the number of logs that wait for an fsync of their own segments */
@@ -40,11 +53,37 @@ final class LargeBatches {
         remainingBypassBytes.addAndGet(-bytes);
     }
 
-    void roundWritten(int bytes) {
-        saturatedRounds = bytes < SATURATED_BYTES ? 0 : saturatedRounds + 1;
-        if (saturatedRounds == SATURATED_ROUNDS) {
+    synchronized void roundWritten(int bytes, long nanos) {
+        remainingBackoffBytes = Math.max(0, remainingBackoffBytes - bytes);
+        if (bytes < SATURATED_BYTES || remainingBackoffBytes > 0) {
             saturatedRounds = 0;
+            saturatedNanos = 0;
+            return;
+        }
+        saturatedNanos += nanos;
+        if (++saturatedRounds == SATURATED_ROUNDS) {
+            meanRoundNanos = saturatedNanos / SATURATED_ROUNDS;
+            saturatedRounds = 0;
+            saturatedNanos = 0;
+            syncs = 0;
+            syncNanos = 0;
             remainingBypassBytes.set(BYPASS_BYTES);
+        }
+    }
+
+    /** Records the duration of an fsync of a log's own segment. */
+    synchronized void segmentSynced(long nanos) {
+        if (remainingBypassBytes.get() <= 0) {
+            return;
+        }
+        syncNanos += nanos;
+        if (++syncs == SAMPLED_SYNCS) {
+            if (syncNanos > MAX_SYNC_RATIO * meanRoundNanos * SAMPLED_SYNCS) {
+                remainingBypassBytes.set(0);
+                remainingBackoffBytes = BACKOFF_BYTES;
+            }
+            syncs = 0;
+            syncNanos = 0;
         }
     }
 }
