@@ -56,7 +56,9 @@ final class EarlierRelease {
     }
 
     private static void run(String... command) throws IOException, InterruptedException {
-        Result result = Result.of(Duration.ofMinutes(20), List.of(command), Map.of());
+        // The Maven wrapper of an earlier release does not search for a JDK.
+        Map<String, String> environment = Map.of("JAVA_HOME", System.getProperty("java.home"));
+        Result result = Result.of(Duration.ofMinutes(20), List.of(command), environment);
         assertThat(result.exitCode())
                 .as(
                         "%s: %s%nThis needs the repository's whole history (git fetch --unshallow), or -D%s=DIR",
