@@ -28,16 +28,18 @@ final class LargeBatches {
     static final long BYPASS_BYTES = 1024 * 1024 * 1024;
     /** If more logs than this wait for an fsync, one journal write for all of them is faster. */
     static final int MAX_PENDING_SYNCS = 8;
-    /** The mean duration of this many fsyncs is compared with that of the saturated rounds. */
-    static final int SAMPLED_SYNCS = 256;
+    /** The mean duration of the fsyncs is compared with that of the large rounds once there are this many. */
+    static final int SAMPLED_SYNCS = 512;
+    /** The length of the moving average of large rounds. Single rounds vary by more than the two paths differ. */
+    static final int AVERAGED_ROUNDS = 64;
     /** Segment fsyncs cost more CPU time than a round, so they must take at most this fraction of its duration. */
     static final double MAX_SYNC_RATIO = 0.75;
     /** After fsyncs were too slow, the journal takes this many bytes before they are tried again. */
     static final long BACKOFF_BYTES = 512 * 1024 * 1024;
 
     private int saturatedRounds;
-    private long saturatedNanos;
-    private long meanRoundNanos;
+    private int averagedRounds;
+    private double meanRoundNanos;
     private int syncs;
     private long syncNanos;
     private long remainingBackoffBytes;
@@ -55,16 +57,14 @@ final class LargeBatches {
 
     synchronized void roundWritten(int bytes, long nanos) {
         remainingBackoffBytes = Math.max(0, remainingBackoffBytes - bytes);
-        if (bytes < SATURATED_BYTES || remainingBackoffBytes > 0) {
+        if (bytes < SATURATED_BYTES) {
             saturatedRounds = 0;
-            saturatedNanos = 0;
             return;
         }
-        saturatedNanos += nanos;
-        if (++saturatedRounds == SATURATED_ROUNDS) {
-            meanRoundNanos = saturatedNanos / SATURATED_ROUNDS;
+        averagedRounds = Math.min(averagedRounds + 1, AVERAGED_ROUNDS);
+        meanRoundNanos += (nanos - meanRoundNanos) / averagedRounds;
+        if (remainingBackoffBytes == 0 && ++saturatedRounds == SATURATED_ROUNDS) {
             saturatedRounds = 0;
-            saturatedNanos = 0;
             syncs = 0;
             syncNanos = 0;
             remainingBypassBytes.set(BYPASS_BYTES);
@@ -77,13 +77,10 @@ final class LargeBatches {
             return;
         }
         syncNanos += nanos;
-        if (++syncs == SAMPLED_SYNCS) {
-            if (syncNanos > MAX_SYNC_RATIO * meanRoundNanos * SAMPLED_SYNCS) {
-                remainingBypassBytes.set(0);
-                remainingBackoffBytes = BACKOFF_BYTES;
-            }
-            syncs = 0;
-            syncNanos = 0;
+        if (++syncs >= SAMPLED_SYNCS && syncNanos > MAX_SYNC_RATIO * meanRoundNanos * syncs) {
+            remainingBypassBytes.set(0);
+            remainingBackoffBytes = BACKOFF_BYTES;
+            saturatedRounds = 0;
         }
     }
 }

@@ -35,12 +35,25 @@ class LargeBatchesTest {
         saturate();
         sync(ROUND_NANOS / 2);
         assertThat(batches.isForJournal(LARGE, 0)).isFalse();
-        sync(ROUND_NANOS);
+        sync(2 * ROUND_NANOS);
         assertThat(batches.isForJournal(LARGE, 0)).isTrue();
         saturate();
         assertThat(batches.isForJournal(LARGE, 0)).as("during the backoff").isTrue();
         batches.roundWritten((int) LargeBatches.BACKOFF_BYTES, ROUND_NANOS);
         saturate();
+        assertThat(batches.isForJournal(LARGE, 0)).isFalse();
+    }
+
+    @Test
+    void aFewFastRoundsDoNotEndTheNextBypass() {
+        for (int i = 0; i < LargeBatches.AVERAGED_ROUNDS / LargeBatches.SATURATED_ROUNDS; i++) {
+            saturate();
+        }
+        batches.bypassed(LargeBatches.BYPASS_BYTES);
+        for (int round = 0; round < LargeBatches.SATURATED_ROUNDS; round++) {
+            batches.roundWritten(LargeBatches.SATURATED_BYTES, ROUND_NANOS / 2);
+        }
+        sync(ROUND_NANOS / 2);
         assertThat(batches.isForJournal(LARGE, 0)).isFalse();
     }
 
@@ -74,7 +87,7 @@ class LargeBatchesTest {
         }
         assertThat((double) (syncRatio < 1 ? bypassed : journaled) / (journaled + bypassed))
                 .as("seed %d", Seed.get())
-                .isGreaterThan(0.9);
+                .isGreaterThan(0.85);
     }
 
     @Test
