@@ -150,10 +150,12 @@ final class HostedConnector {
             operations.nextGeneration();
             if (target != TargetState.STARTED) {
                 // As long as it is paused it must not even reach for what it connects to.
-                become(target == TargetState.STOPPED ? RunState.STOPPED : RunState.PAUSED, "");
                 if (target == TargetState.STOPPED) {
+                    // In this order, so that a connector that is reported as stopped lists no tasks.
                     execution.removeTasks();
+                    become(RunState.STOPPED, "");
                 } else {
+                    become(RunState.PAUSED, "");
                     execution.parkTasks();
                 }
                 execution.setPauseHook(PausedConnectorHook.start(this, node));

@@ -52,6 +52,7 @@ class ConnectLifeIT {
     private static void aRestartOfTheConnectorLeavesItsTasksAlone(Millrace millrace, DiaryConnectors diaries) throws Exception {
         millrace.send("POST", "/connectors/life/restart", "");
         millrace.await("another connector", DiaryConnectors.LIMIT, () -> diaries.starts(SOURCE, "connector") == 2);
+        diaries.awaitStates(millrace, SOURCE, "RUNNING", "RUNNING", "RUNNING");
         JsonNode planned = millrace.send("POST", "/connectors/life/restart?onlyFailed=true", "");
         assertThat(planned.at("/connector/state").asText()).isEqualTo("RUNNING");
         diaries.awaitStates(millrace, SOURCE, "RUNNING", "RUNNING", "RUNNING");
