@@ -262,8 +262,10 @@ public final class Demo implements Callable<Integer> {
 
     private void watch(LiveView view, PlatformRest rest) throws InterruptedException, IOException {
         long end = seconds == 0 ? Long.MAX_VALUE : System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        for (int second = 1; System.nanoTime() < end && writer.failure() == null; second++) {
-            TimeUnit.NANOSECONDS.sleep(Math.min(1_000_000_000L, Math.max(0, end - System.nanoTime())));
+        // On a busy machine a round takes longer than a second. The kills and swaps that were asked for still happen.
+        long lastFault = Math.max(kill ? lastRound(KILL_EVERY_SECONDS) : 0, swap ? lastRound(SWAP_EVERY_SECONDS) : 0);
+        for (int second = 1; (System.nanoTime() < end || second <= lastFault) && writer.failure() == null; second++) {
+            TimeUnit.NANOSECONDS.sleep(second <= lastFault ? 1_000_000_000L : Math.min(1_000_000_000L, Math.max(0, end - System.nanoTime())));
             view.refresh(swaps);
             if (kill && second % KILL_EVERY_SECONDS == 0) {
                 nodes.killOne();
@@ -272,6 +274,11 @@ public final class Demo implements Callable<Integer> {
                 swapSink(rest);
             }
         }
+    }
+
+    /** Returns the last multiple of the interval before the end of a timed run, or 0. */
+    private long lastRound(int intervalSeconds) {
+        return Math.max(0, seconds - 1) / intervalSeconds * intervalSeconds;
     }
 
     private void swapSink(PlatformRest rest) throws IOException, InterruptedException {
