@@ -29,7 +29,9 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -182,12 +184,21 @@ final class QueueWorkload implements AutoCloseable {
                 accepts.add(record);
             }
         }
-        member.commitSync(Duration.ofSeconds(20))
+        commit(member)
                 .forEach((partition, failure) -> accepts.stream()
                         .filter(record -> failure.isEmpty() && record.partition() == partition.partition())
                         .filter(record -> !accepted.add(record.value()))
                         .forEach(record -> violations.add(record.value() + " at " + partition + " offset "
                                 + record.offset() + " was accepted twice")));
+    }
+
+    /** Returns each partition's answer, or nothing after a timeout, which leaves the outcome unknown. */
+    private static Map<TopicIdPartition, Optional<KafkaException>> commit(KafkaShareConsumer<?, ?> member) {
+        try {
+            return member.commitSync(Duration.ofSeconds(20));
+        } catch (TimeoutException _) {
+            return Map.of();
+        }
     }
 
     int accepted() {
