@@ -298,9 +298,20 @@ final class Millrace implements AutoCloseable {
                 throw new AssertionError("ended with " + process.exitValue() + " while waiting for " + what + ":\n" + output());
             }
             if (System.nanoTime() > end) {
-                throw new AssertionError("waited " + limit + " for " + what + ":\n" + output());
+                throw new AssertionError("waited " + limit + " for " + what + ":\n" + output() + threadDump());
             }
             Pause.aMoment();
+        }
+    }
+
+    /** Saves a dump that includes virtual threads, because a hang rarely happens twice, and returns where it is. */
+    private String threadDump() {
+        Path dump = Path.of("target", "threads-" + pid() + ".txt").toAbsolutePath();
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        try {
+            return Result.of(Duration.ofSeconds(30), List.of(jcmd, Long.toString(pid()), "Thread.dump_to_file", "-overwrite", dump.toString()), Map.of()).output();
+        } catch (IOException | InterruptedException | AssertionError e) {
+            return "no thread dump: " + e;
         }
     }
 
