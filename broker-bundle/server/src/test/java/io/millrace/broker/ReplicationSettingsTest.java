@@ -70,6 +70,8 @@ class ReplicationSettingsTest {
     void aRateInANodesFileThrottlesTheListedReplicasUnlessADynamicOneOverridesIt(int node, String rate, String replicas)
             throws Exception {
         startCluster(id -> id == node ? Map.of(rate, "1") : Map.of());
+        // A node publishes the rates of its file in the background, and the leader enforces both kinds.
+        await(() -> !nodes.get(1).shared().values("static-throttle-rate").isEmpty());
         reassign("throttled", Map.of(replicas, "0:" + node));
         assertThrottled("throttled", "unlisted-1");
 
