@@ -94,6 +94,21 @@ class BrokerComparisonIT {
                         latency()));
     }
 
+    @Test
+    void oneNodeKeepsUpWithKafkaOverTls() throws Exception {
+        ComparedTls tls = ComparedTls.create(directory);
+        List<Workload> workloads = List.of(
+                new Workload(
+                        "TLS, 1 KB, acks=all, 64 KB batches",
+                        false,
+                        (load, report) -> report.add(load.produce(1, LARGE, LARGE_BATCHES))),
+                new Workload("TLS, 1 KB, consume", false, (load, report) -> report.add(load.consume(LARGE))));
+        try (ComparedCluster ours = ComparedCluster.millrace(directory.resolve("millrace"), tls);
+                ComparedCluster kafka = ComparedCluster.kafka(directory.resolve("kafka"), tls)) {
+            compare(1, List.of(ours, kafka), workloads);
+        }
+    }
+
     /** The producer settings of LinkedIn's 2014 benchmark of Kafka. */
     private static Map<String, String> linkedIn(String acks) {
         return Map.of(
@@ -117,33 +132,36 @@ class BrokerComparisonIT {
         });
     }
 
-    private void compare(int nodes, List<Workload> all) throws Exception {
+    private void compare(int nodes, List<Workload> workloads) throws Exception {
+        try (ComparedCluster ours = ComparedCluster.millrace(directory.resolve("millrace"), nodes);
+                ComparedCluster kafka = ComparedCluster.kafka(directory.resolve("kafka"), nodes)) {
+            compare(nodes, List.of(ours, kafka), workloads);
+        }
+    }
+
+    private void compare(int nodes, List<ComparedCluster> systems, List<Workload> all) throws Exception {
         List<Workload> workloads = all.stream()
                 .filter(workload -> ONLY.matcher(workload.name()).find())
                 .toList();
-        try (ComparedCluster ours = ComparedCluster.millrace(directory.resolve("millrace"), nodes);
-                ComparedCluster kafka = ComparedCluster.kafka(directory.resolve("kafka"), nodes)) {
-            List<ComparedCluster> systems = List.of(ours, kafka);
-            for (Workload workload : workloads) {
-                for (ComparedCluster system : systems) {
-                    workload.measurement().run(new BrokerLoad(system, WARM_UP), (_, _) -> {});
-                }
+        for (Workload workload : workloads) {
+            for (ComparedCluster system : systems) {
+                workload.measurement().run(new BrokerLoad(system, WARM_UP), (_, _) -> {});
             }
-            for (int round = 0; round < ROUNDS; round++) {
-                for (Workload workload : workloads) {
-                    for (ComparedCluster system : round % 2 == 0 ? systems : systems.reversed()) {
-                        workload.measurement().run(new BrokerLoad(system, MEASURED), report(workload, system.name()));
-                    }
-                    if (workload.diskBound()) {
-                        Path files = Files.createDirectory(directory.resolve("bare"));
-                        report(workload, "bare disk").add(BareDisk.measure(files, nodes, LARGE, MEASURED));
-                        OperatorActions.delete(files);
-                        assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
-                    }
-                }
-            }
-            systems.forEach(system -> comparison.add(MEMORY, system.name(), system.peakMegabytes()));
         }
+        for (int round = 0; round < ROUNDS; round++) {
+            for (Workload workload : workloads) {
+                for (ComparedCluster system : round % 2 == 0 ? systems : systems.reversed()) {
+                    workload.measurement().run(new BrokerLoad(system, MEASURED), report(workload, system.name()));
+                }
+                if (workload.diskBound()) {
+                    Path files = Files.createDirectory(directory.resolve("bare"));
+                    report(workload, "bare disk").add(BareDisk.measure(files, nodes, LARGE, MEASURED));
+                    OperatorActions.delete(files);
+                    assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
+                }
+            }
+        }
+        systems.forEach(system -> comparison.add(MEMORY, system.name(), system.peakMegabytes()));
         System.out.println("RESULT " + nodes + " node(s)");
         comparison.print();
         assertThat(comparison.ratio(MEMORY)).isLessThan(1);

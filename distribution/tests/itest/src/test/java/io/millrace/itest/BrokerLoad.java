@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -181,23 +180,20 @@ final class BrokerLoad {
     }
 
     private KafkaProducer<byte[], byte[]> producer(Map<String, String> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.put("bootstrap.servers", cluster.bootstrap());
-        return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+        return new KafkaProducer<>(
+                cluster.clientSettings(settings), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String topic, int partitions, int maxWaitMillis) {
         // The receive buffer is that of kafka-consumer-perf-test.
         KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
+                cluster.clientSettings(Map.of(
                         "auto.offset.reset",
                         "earliest",
                         "receive.buffer.bytes",
                         2 << 20,
                         "fetch.max.wait.ms",
-                        maxWaitMillis),
+                        maxWaitMillis)),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
         consumer.assign(IntStream.range(0, partitions)

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
 
 /** The nodes of Millrace or of Apache Kafka in a comparison, each with its default settings and JVM options. Only deleted files go at once. */
 final class ComparedCluster implements AutoCloseable {
@@ -29,18 +31,30 @@ final class ComparedCluster implements AutoCloseable {
     private final Path directory;
     private final String bootstrap;
     private final List<ProcessHandle> nodes;
+    private final Map<String, String> security;
     private final Admin admin;
     private int topics;
 
-    private ComparedCluster(String name, Path directory, String bootstrap, List<ProcessHandle> nodes) {
+    private ComparedCluster(
+            String name, Path directory, String bootstrap, List<ProcessHandle> nodes, Map<String, String> security) {
         this.name = name;
         this.directory = directory;
         this.bootstrap = bootstrap;
         this.nodes = nodes;
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this.security = security;
+        this.admin = Admin.create(clientSettings(Map.of()));
     }
 
     static ComparedCluster millrace(Path directory, int size) {
+        return millrace(directory, size, Map.of(), Map.of());
+    }
+
+    static ComparedCluster millrace(Path directory, ComparedTls tls) {
+        return millrace(directory, 1, tls.millrace(), tls.client());
+    }
+
+    private static ComparedCluster millrace(
+            Path directory, int size, Map<String, String> settings, Map<String, String> security) {
         List<Millrace> nodes = new ArrayList<>();
         try {
             for (int i = 0; i < size; i++) {
@@ -48,6 +62,7 @@ final class ComparedCluster implements AutoCloseable {
                         i == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap());
                 List<String> options = new ArrayList<>(join);
                 options.addAll(List.of("--set", "log.segment.delete.delay.ms=0"));
+                settings.forEach((key, value) -> options.addAll(List.of("--set", key + "=" + value)));
                 nodes.add(Millrace.startOn(Millrace.freePort(), directory.resolve("node-" + i), options));
             }
         } catch (RuntimeException | AssertionError e) {
@@ -60,15 +75,28 @@ final class ComparedCluster implements AutoCloseable {
                 nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(",")),
                 nodes.stream()
                         .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
-                        .toList());
+                        .toList(),
+                security);
     }
 
     static ComparedCluster kafka(Path directory, int size) throws Exception {
+        return kafka(directory, size, Map.of(), Map.of());
+    }
+
+    static ComparedCluster kafka(Path directory, ComparedTls tls) throws Exception {
+        return kafka(directory, 1, tls.kafka(), tls.client());
+    }
+
+    private static ComparedCluster kafka(
+            Path directory, int size, Map<String, String> settings, Map<String, String> security) throws Exception {
         List<KafkaPeer> nodes =
                 size == 1 ? List.of(KafkaPeer.format(directory)) : KafkaPeer.formatCluster(directory, size);
         try {
             for (KafkaPeer node : nodes) {
                 node.set("log.segment.delete.delay.ms", "0");
+                for (Map.Entry<String, String> setting : settings.entrySet()) {
+                    node.set(setting.getKey(), setting.getValue());
+                }
                 node.forkAsUsual();
             }
             for (KafkaPeer node : nodes) {
@@ -84,15 +112,25 @@ final class ComparedCluster implements AutoCloseable {
                 KAFKA,
                 directory,
                 nodes.stream().map(KafkaPeer::bootstrap).collect(Collectors.joining(",")),
-                nodes.stream().map(KafkaPeer::handle).toList());
+                nodes.stream().map(KafkaPeer::handle).toList(),
+                security);
     }
 
     String name() {
         return name;
     }
 
-    String bootstrap() {
-        return bootstrap;
+    /** Returns the given settings together with those that a client needs to connect. */
+    Map<String, Object> clientSettings(Map<String, ?> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.putAll(security);
+        all.put("bootstrap.servers", bootstrap);
+        return all;
+    }
+
+    ProcessHandle process(Node node) {
+        List<String> addresses = List.of(bootstrap.split(","));
+        return nodes.get(addresses.indexOf("127.0.0.1:" + node.port()));
     }
 
     /** Creates a topic with a replica on every node. */
