@@ -75,6 +75,7 @@ public final class CdcSourceTask extends SourceTask {
             LOG.info("taking a snapshot of {} before streaming changes", prepared.rows());
             added = new AddedRows(context, prepared, partition);
             running.setPhase("reads a snapshot of " + prepared.rows());
+            stopIfMissed();
         }
     }
 
@@ -85,6 +86,14 @@ public final class CdcSourceTask extends SourceTask {
         begun = true;
         ColumnConverter.start(prepared.debezium(), () -> debezium.start(prepared.debezium()));
         running.setDebeziumTask(debezium);
+        stopIfMissed();
+    }
+
+    /** A concurrent {@link #stop} misses a reader that a poll is just starting, and that reader would hold the slot. */
+    private void stopIfMissed() {
+        if (stopping.getCount() == 0) {
+            stop();
+        }
     }
 
     @Override
@@ -122,6 +131,9 @@ public final class CdcSourceTask extends SourceTask {
             }
         } else if (running.isRestartRequested()) {
             beginAgain();
+            return null;
+        }
+        if (stopping.getCount() == 0) {
             return null;
         }
         List<SourceRecord> changes;

@@ -126,6 +126,8 @@ public final class BinlogSourceTask extends SourceTask {
                             : start.offset()));
             debezium = task;
             task.start(start.isEmpty() ? config.debezium() : SnapshotMode.forRestart(config.debezium()));
+            // A concurrent stop() may have cleared the field before the task started. poll() then stops it.
+            debezium = task;
             lockHeartbeat.track(task);
             started = true;
         }

@@ -52,6 +52,7 @@ public final class SourceWorker implements WorkerTask {
     private volatile boolean paused;
     // Set by the polling thread, read by the one that calls stopPlugin.
     private volatile SourceTask task;
+    private volatile boolean started;
     private TaskHooks hooks;
 
     public SourceWorker(TaskSetup setup, boolean paused) {
@@ -76,10 +77,11 @@ public final class SourceWorker implements WorkerTask {
                 hooks.offerPlugins();
                 task.initialize(new Context(meters.metrics()));
                 task.start(setup.settings());
+                started = true;
                 progress.running(task.version());
                 work(producer, offsets == null ? producer : offsets, pipeline, progress);
             } finally {
-                stopPlugin();
+                stopTask();
                 if (isStoppingPlugin()) {
                     // Another thread has called it. The task has ended when it holds nothing any more.
                     pluginStopped.await();
@@ -253,6 +255,13 @@ public final class SourceWorker implements WorkerTask {
 
     @Override
     public void stopPlugin() {
+        // A stop() during start() would miss what start() opens afterwards. The task's own thread stops it then.
+        if (started) {
+            stopTask();
+        }
+    }
+
+    private void stopTask() {
         SourceTask running = task;
         if (running != null && pluginStops.compareAndSet(false, true)) {
             try (var _ = PluginScope.of(setup.loader())) {

@@ -225,6 +225,23 @@ class ConnectLifeIT {
         }
     }
 
+    /** As in Kafka Connect. Otherwise what the start opens, such as a replication slot, would stay open. */
+    @Test
+    void aSourceTaskIsStoppedOnlyAfterItsStartHasReturned() throws Exception {
+        Path data = folder.resolve("data");
+        DiaryConnectors diaries = new DiaryConnectors(folder);
+        try (Millrace millrace = Millrace.start(data)) {
+            diaries.install(data, "diary");
+            Files.createFile(diaries.wish(SOURCE, "task 0", "slow"));
+            diaries.source(millrace, SOURCE, "");
+            millrace.await("the task to be starting", DiaryConnectors.LIMIT, () -> diaries.diary(SOURCE).contains("task 0 is slow"));
+            millrace.send("DELETE", "/connectors/life", null);
+            List<String> calls = List.of("task 0 starts at 0", "task 0 stops");
+            millrace.await("both calls", DiaryConnectors.LIMIT, () -> diaries.diary(SOURCE).containsAll(calls));
+            assertThat(diaries.diary(SOURCE)).containsSubsequence(calls);
+        }
+    }
+
     @Test
     void aPolicyThatIsNotKnownIsNamedAndConnectorsDoNotRun() throws Exception {
         try (Millrace millrace = Millrace.fork(folder.resolve("data"), "start", "--set", "connector.client.config.override.policy=com.example.Mine")) {

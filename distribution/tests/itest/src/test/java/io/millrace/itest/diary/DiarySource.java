@@ -118,6 +118,12 @@ public final class DiarySource extends SourceConnector {
             partition = Map.of("task", number);
             Map<String, Object> stored = context.offsetStorageReader().offset(partition);
             next = stored == null ? 0 : (Long) stored.get("next");
+            if (diary.isThere("slow")) {
+                diary.note("is slow");
+                for (int i = 0; i < 100; i++) {
+                    LockSupport.parkNanos(10_000_000);
+                }
+            }
             diary.note("starts at " + next);
         }
 
