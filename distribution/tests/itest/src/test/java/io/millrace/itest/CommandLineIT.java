@@ -67,6 +67,8 @@ class CommandLineIT {
         deleted counts-value
         $ millrace schema import --help
         Usage: millrace schema import ...
+        $ millrace sql -c 'SELECT 6 * 7 AS answer'
+        ...42...
         $ . <(millrace completion bash); complete -p millrace
         complete -o default -F _complete_millrace millrace
         $ millrace version
@@ -75,7 +77,7 @@ class CommandLineIT {
         """;
     /** Commands that other tests cover. */
     private static final String TESTED_ELSEWHERE =
-            "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|plugin"
+            "start|stop|status|backup|restore|job run|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|plugin"
                     + " (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
 
     private static final Pattern COMPLETION_FUNCTION = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
