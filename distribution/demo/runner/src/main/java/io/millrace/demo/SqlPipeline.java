@@ -21,7 +21,7 @@ record SqlPipeline(ShopDatabase database, int windowSeconds, int partitions) {
                  count(*) AS orders, sum(o.amount_cents) AS amount_cents
           FROM tumble(demo.orders, placed_at, INTERVAL '%2$d seconds') o
           JOIN demo.customers c ON c.id = o.customer_id GROUP BY 1, 2, 3, 4;
-        CREATE SINK report FROM order_stats INTO '%1$s' TABLE order_stats;
+        CREATE SINK demo_report FROM order_stats INTO '%1$s' TABLE order_stats;
         """;
 
     /** Returns the statements as they run, but without the password. */
@@ -37,7 +37,7 @@ record SqlPipeline(ShopDatabase database, int windowSeconds, int partitions) {
     /** Resumes the pipeline of the last run, or creates it if it is incomplete or followed other tables. */
     void start(PlatformRest rest) throws IOException, InterruptedException, SQLException {
         List<JsonNode> sources = named(rest.sql("SHOW SOURCES"), "demo");
-        List<JsonNode> sinks = named(rest.sql("SHOW SINKS"), "report");
+        List<JsonNode> sinks = named(rest.sql("SHOW SINKS"), "demo_report");
         boolean complete = !sources.isEmpty()
                 && !sinks.isEmpty()
                 && !List.of("CREATING", "DROPPING")

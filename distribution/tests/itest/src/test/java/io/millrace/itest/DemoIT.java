@@ -41,7 +41,7 @@ class DemoIT {
             demo.await("orders to come back counted", LIMIT, () -> counted(demo) > 1_000);
             whatIsTypedBesideItWorks(demo);
             String stored = Millrace.commandWith(Map.of("MILLRACE_URL", demo.url()), LIMIT, "sql", "--json", "-c",
-                    "SHOW CREATE SOURCE demo; SHOW CREATE MATERIALIZED VIEW order_stats; SHOW CREATE SINK report").output();
+                    "SHOW CREATE SOURCE demo; SHOW CREATE MATERIALIZED VIEW order_stats; SHOW CREATE SINK demo_report").output();
             List<String> statements = new ObjectMapper().readerForMapOf(String.class).<Map<String, String>>readValues(stored).readAll().stream()
                     .map(row -> row.get("statement")).toList();
             assertThat(demo.output()).as("it shows what it runs").contains(String.join(";\n", statements), "CREATE SINK");
