@@ -99,7 +99,8 @@ class ConsolePagesIT {
                 browser.value("location.hash = '#/topics/orders/consumers'");
                 browser.awaitTexts("tbody td", "billing", "empty", "0", "1,500");
                 browser.click("Consumers");
-                browser.awaitTexts("tbody td:nth-child(-n+2)", "billing", "consumer", "millrace", "connect");
+                browser.awaitTexts(
+                        "tbody td:nth-child(-n+2)", "billing", "consumer (classic)", "millrace", "connect (classic)");
                 browser.inspect("kafka-groups");
                 browser.click("millrace");
                 browser.awaitText("not a consumer group");
