@@ -55,6 +55,9 @@ final class ActiveController implements AutoCloseable {
     private VersionedImage reconciledImage;
 
     private long quietSince;
+    /** Set when this node was not the active controller for a moment, and so may have skipped decisions. */
+    private final AtomicBoolean mustReconcile = new AtomicBoolean();
+
     private final Semaphore signal = new Semaphore(0);
     private volatile boolean isQuorumLeader;
     private volatile boolean registered;
@@ -62,7 +65,8 @@ final class ActiveController implements AutoCloseable {
 
     /**
      * @param isDead whether a node's process is certainly dead because it refuses connections; may block briefly
-     * @param changed run when the metadata changes while this node is the active controller; must not block
+     * @param changed run when this node becomes the active controller, and on each metadata change while it is; must
+     *     not block
      */
     ActiveController(
             int self,
@@ -93,6 +97,7 @@ final class ActiveController implements AutoCloseable {
      */
     void onLeaderChange(boolean isLeader) {
         isQuorumLeader = isLeader;
+        mustReconcile.set(true);
         signal.release();
     }
 
@@ -181,8 +186,11 @@ final class ActiveController implements AutoCloseable {
     }
 
     private void reconcile() {
+        if (!isActive()) {
+            return;
+        }
         VersionedImage latest = images.current();
-        if (latest != reconciledImage) {
+        if (mustReconcile.getAndSet(false) || latest != reconciledImage) {
             changed.run();
             decide((active, _) -> new Decision(Errors.NONE, MetadataVersion.upgrade(active.image())));
             decide((active, _) -> new Decision(Errors.NONE, ReplicaReplacement.next(active.image())));
@@ -308,6 +316,7 @@ final class ActiveController implements AutoCloseable {
                 return decided.error();
             }
         }
+        mustReconcile.set(true);
         return Errors.NOT_CONTROLLER;
     }
 

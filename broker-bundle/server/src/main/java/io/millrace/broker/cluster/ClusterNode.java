@@ -97,7 +97,8 @@ final class ClusterNode implements AutoCloseable {
         this.offline = new OfflinePartitions(
                 images,
                 this::describeLogs,
-                quorum::isLeader,
+                // Not the quorum leader's lease, which can lapse and return without a notification.
+                () -> isQuorumLeader,
                 image -> Boolean.parseBoolean(metadata.settingsBy(image)
                         .value(UncleanLeaderElection.ENABLE)
                         .strip()));

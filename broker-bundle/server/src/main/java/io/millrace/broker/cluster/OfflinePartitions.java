@@ -54,7 +54,7 @@ final class OfflinePartitions implements AutoCloseable {
         Thread.ofVirtual().name("unclean recovery").start(this::run);
     }
 
-    /** Signals a metadata change while this node is the active controller. Does not block. */
+    /** Signals that this node has become the active controller, or a metadata change while it is. Does not block. */
     void onMetadataChange() {
         signal.release();
     }
