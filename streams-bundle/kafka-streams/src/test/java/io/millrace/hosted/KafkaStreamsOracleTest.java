@@ -208,6 +208,16 @@ class KafkaStreamsOracleTest {
         }
     }
 
+    /** A failure that was requested for an earlier input is still pending if that input had no output. */
+    private static void processAndCrash(FlowDriver driver) {
+        try {
+            driver.process();
+        } catch (RecordException e) {
+            assertThat(e).hasMessageContaining(RandomProgram.TRANSIENT_FAILURE);
+        }
+        driver.crash();
+    }
+
     private static void drainAndRestartOnFailure(FlowDriver driver) {
         try {
             driver.drain();
@@ -241,8 +251,7 @@ class KafkaStreamsOracleTest {
             for (Input input : inputs) {
                 driver.feed(input.topic(), input.key(), input.value(), input.timestamp(), input.header());
                 if (crashes && random.nextInt(10) == 0) {
-                    driver.process();
-                    driver.crash();
+                    processAndCrash(driver);
                 } else if (crashes && random.nextInt(20) == 0) {
                     program.failOnce();
                 }
