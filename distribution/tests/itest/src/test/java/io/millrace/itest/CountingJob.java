@@ -70,10 +70,17 @@ final class CountingJob {
         }
     }
 
-    /** Waits until the job has processed that many records since the node started. */
+    /** Waits until the job has processed that many records. Moving its state to disk restarts the count. */
     static void awaitRecords(Millrace node, long records) {
         node.await(
                 records + " records", LIMIT, () -> status(node).path("records").asLong() >= records);
+    }
+
+    static void awaitStateEntries(Millrace node, long entries) {
+        node.await(
+                entries + " state entries",
+                LIMIT,
+                () -> status(node).path("state_entries").asLong() >= entries);
     }
 
     /** Produces records. Every key occurs once before any occurs again, in an order that is far from sorted. */

@@ -37,7 +37,7 @@ class JobRestartTimeIT {
             CountingJob.install(node, directory, PARTITIONS);
             job.produce(node, KEYS + BACKLOG);
             CountingJob.create(node, ENGINE);
-            CountingJob.awaitRecords(node, KEYS);
+            CountingJob.awaitStateEntries(node, KEYS);
             for (int restart = 0; restart < 2 * StreamsThroughputIT.ROUNDS; restart++) {
                 boolean kill = restart % 2 == 0;
                 long before = CountingJob.status(node).path("records").asLong();
