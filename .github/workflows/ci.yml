@@ -15,7 +15,7 @@ jobs:
   test:
     name: ${{ matrix.suite }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.suite == 'gate' && 30 || 120 }}
+    timeout-minutes: ${{ matrix.suite == 'gate' && 30 || 240 }}
     strategy:
       fail-fast: false
       matrix:
