@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -38,12 +40,13 @@ final class ArchivedCluster implements AutoCloseable {
 
     static final List<Integer> NODES = List.of(1, 2, 3);
 
-    private static final String HOST = "cluster.test";
+    static final String HOST = "cluster.test";
     /** Node N listens on each of these plus N. They are below the ranges of FreePort and of outgoing connections. */
     private static final int KAFKA_PORT = 14_310;
 
     private static final int HTTP_PORT = 14_320;
     private static final int PEER_PORT = 14_330;
+    private static final int SQL_PORT = 14_340;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -111,47 +114,64 @@ final class ArchivedCluster implements AutoCloseable {
     /** Starts all nodes, and returns when each has registered its new client address and answers REST requests. */
     void start() throws Exception {
         for (int node : NODES) {
-            List<String> command = new ArrayList<>(List.of(
-                    Millrace.home().resolve("bin/millrace").toString(),
-                    "start",
-                    "--data",
-                    directory.resolve("node-" + node).toString(),
-                    "--etc",
-                    directory.resolve("etc").toString()));
-            command.addAll(List.of(
-                    "--listen",
-                    bootstrap(node),
-                    "--http",
-                    address + ":" + (HTTP_PORT + node),
-                    "--set",
-                    "cluster.listen=" + HOST + ":" + (PEER_PORT + node)));
-            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-            builder.environment().putAll(environment());
-            processes.put(node, builder.redirectOutput(output(node).toFile()).start());
+            launch(node);
         }
         for (int node : NODES) {
-            await(
-                    "node " + node + " to be ready",
-                    () -> Files.readString(output(node)).contains("Millrace ready"));
+            awaitReady(node);
         }
+    }
+
+    /** Starts a node with a number up to 9 on {@link #data its data directory}, and does not wait for it. */
+    void launch(int node, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Millrace.home().resolve("bin/millrace").toString(),
+                "start",
+                "--data",
+                data(node).toString(),
+                "--etc",
+                directory.resolve("etc").toString()));
+        command.addAll(List.of(
+                "--listen",
+                bootstrap(node),
+                "--http",
+                address + ":" + (HTTP_PORT + node),
+                "--set",
+                "cluster.listen=" + HOST + ":" + (PEER_PORT + node),
+                "--set",
+                "sql.listen=" + address + ":" + (SQL_PORT + node)));
+        command.addAll(List.of(options));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment());
+        processes.put(node, builder.redirectOutput(output(node).toFile()).start());
+    }
+
+    void awaitReady(int node) throws Exception {
+        await(
+                "node " + node + " to be ready",
+                () -> Files.readString(output(node)).contains("Millrace ready"));
+    }
+
+    Path data(int node) {
+        return directory.resolve("node-" + node);
     }
 
     private Path output(int node) {
         return directory.resolve("node-" + node + ".out");
     }
 
-    private String bootstrap(int node) {
+    String bootstrap(int node) {
         return address + ":" + (KAFKA_PORT + node);
     }
 
-    private static String password(String user) {
+    static String password(String user) {
         return user + "-test-only";
     }
 
     /** Returns the settings of a Kafka client that authenticates as the user. */
     Map<String, Object> client(String user) {
         return ClientSettings.of(
-                String.join(",", NODES.stream().map(this::bootstrap).toList()),
+                String.join(
+                        ",", processes.keySet().stream().map(this::bootstrap).toList()),
                 Map.of(
                         "security.protocol",
                         "SASL_SSL",
@@ -168,13 +188,53 @@ final class ArchivedCluster implements AutoCloseable {
 
     /** Sends a GET request to one node as the administrator. Returns a MissingNode unless the status is 200. */
     JsonNode get(int node, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = send(node, "GET", path, "");
+        return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
+    }
+
+    /** Sends a request with a JSON body to one node as the administrator. */
+    HttpResponse<String> send(int node, String method, String path, String body)
+            throws IOException, InterruptedException {
         byte[] credentials = ("admin:" + password("admin")).getBytes(StandardCharsets.UTF_8);
-        HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + address + ":" + (HTTP_PORT + node) + path))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url(node) + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials))
+                .header("Content-Type", "application/json")
                 .timeout(TIMEOUT)
                 .build();
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-        return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
+        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private String url(int node) {
+        return "https://" + address + ":" + (HTTP_PORT + node);
+    }
+
+    /** Runs a {@code millrace} command that must succeed, by default on node 1 as the administrator. */
+    String command(String... arguments) throws IOException, InterruptedException {
+        Map<String, String> environment = new TreeMap<>(environment());
+        environment.put("MILLRACE_URL", url(1));
+        environment.put("MILLRACE_USER", "admin:" + password("admin"));
+        environment.put("MILLRACE_CA", caCertificate().toString());
+        Result result = Millrace.commandWith(environment, TIMEOUT, arguments);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    /** Opens a session as the administrator, once the node has read the SQL catalog. */
+    SqlConnection sql(int node) throws Exception {
+        String url = "jdbc:postgresql://%s:%d/millrace?sslmode=verify-full&sslrootcert=%s&socketTimeout=%d"
+                .formatted(address, SQL_PORT + node, caCertificate(), TIMEOUT.toSeconds());
+        Callable<SqlConnection> connect =
+                () -> new SqlConnection(DriverManager.getConnection(url, "admin", password("admin")));
+        await("SQL on node " + node, () -> {
+            try (SqlConnection sql = connect.call()) {
+                sql.run("SHOW TABLES");
+                return true;
+            } catch (SQLException _) {
+                return false;
+            }
+        });
+        return connect.call();
     }
 
     /** Fails with the nodes' output if one of them exits, or if the condition is not met in time. */
@@ -192,11 +252,26 @@ final class ArchivedCluster implements AutoCloseable {
         }
     }
 
+    /** Shuts all nodes down at the same time. */
+    void stop() {
+        processes.values().forEach(Process::destroy);
+        awaitExit();
+    }
+
     /** Kills the nodes: their data is not used again, and a clean shutdown would transfer leadership first. */
+    void kill() {
+        processes.values().forEach(Process::destroyForcibly);
+        awaitExit();
+    }
+
+    private void awaitExit() {
+        processes.values().forEach(process -> process.onExit().join());
+        processes.clear();
+    }
+
     @Override
     public void close() {
-        processes.values().forEach(Process::destroyForcibly);
-        processes.values().forEach(process -> process.onExit().join());
+        kill();
         http.shutdownNow();
     }
 }

@@ -11,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** A TCP proxy to a local server that can reset all its connections at an arbitrary byte. */
 final class CutProxy implements AutoCloseable {
 
+    private static final String LOCAL = "127.0.0.1";
+
     private final ServerSocket listener;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -22,8 +24,12 @@ final class CutProxy implements AutoCloseable {
 
     /** @param target a port of 127.0.0.1 */
     static CutProxy to(int target) throws IOException {
-        CutProxy proxy =
-                new CutProxy(new ServerSocket(FreePort.find(), 50, InetAddress.getByName("127.0.0.1")), target);
+        return at(LOCAL, FreePort.find(), target);
+    }
+
+    /** As {@link #to}, for clients that expect the server at a fixed loopback address and port. */
+    static CutProxy at(String address, int port, int target) throws IOException {
+        CutProxy proxy = new CutProxy(new ServerSocket(port, 50, InetAddress.ofLiteral(address)), target);
         Thread.ofVirtual().name("proxy").start(proxy::accept);
         return proxy;
     }
@@ -46,7 +52,7 @@ final class CutProxy implements AutoCloseable {
 
     private void connect(Socket client) {
         try {
-            Socket server = new Socket(listener.getInetAddress(), target);
+            Socket server = new Socket(LOCAL, target);
             open.add(server);
             Thread.ofVirtual().start(() -> forward(server, client));
             forward(client, server);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every release opens the data that earlier ones wrote, and continues with it. {@code data/format-1.tar.gz} is the data
  * directory of a stopped single node of the first release with a stored format, without the framework's cache.
  * {@code data/format-2.tar.gz} is a secured three-node cluster of release 45acb7fa; {@link SecondFormat} says what it
- * holds and how it was made.
+ * holds and how it was made. {@link ThirdFormat} does so for {@code data/format-3.tar.gz}, of release 9c1eff65.
  */
 @Timeout(180)
 @Order(4)
@@ -55,6 +55,17 @@ class DataFormatIT {
                 ArchivedCluster cluster = new ArchivedCluster(folder, lease.address())) {
             cluster.start();
             new SecondFormat(cluster).verify();
+        }
+    }
+
+    @Test
+    @Timeout(600)
+    void sqlCopiesQueuesProgramsAndBackupsContinueWithTheDataOfTheThirdFormat() throws Exception {
+        unpack("format-3.tar.gz", folder);
+        try (LoopbackLease lease = LoopbackLease.acquire();
+                ArchivedDatabases databases = new ArchivedDatabases(folder, lease.address());
+                ArchivedCluster cluster = new ArchivedCluster(folder, lease.address())) {
+            new ThirdFormat(folder, cluster, databases).verify();
         }
     }
 
