@@ -20,5 +20,6 @@
     <module>tests/streams-compat</module>
     <module>tests/groups-compat</module>
     <module>tests/itest</module>
+    <module>tests/benchmarks</module>
   </modules>
 </project>

@@ -20,8 +20,6 @@
       <groupId>io.millrace</groupId><artifactId>millrace-kafka-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>5.22.0</version><scope>test</scope>
-      <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.wire.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-plugin-testkit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- The API that the test plugins are compiled against. -->

@@ -1,0 +1,66 @@
+package io.millrace.benchmarks;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * The limit that the disk sets for a broker that syncs before it acknowledges: the same appends and fsyncs, with no
+ * client, network or broker. Each replica has a file, and one fsync covers all the batches that a producer may have in
+ * flight for a partition.
+ */
+final class BareDisk {
+
+    private static final int BATCH_BYTES = 64 * 1024;
+    private static final int BATCHES_IN_FLIGHT = 5;
+
+    private BareDisk() {}
+
+    /** Returns the rate in records of the given size, each written once per replica. */
+    static BrokerLoad.Rate measure(Path directory, int replicas, int recordBytes, Duration duration) throws Exception {
+        int files = BrokerLoad.PARTITIONS * replicas;
+        long startCpu = cpuNanos();
+        long start = System.nanoTime();
+        Callable<Long> writer = () -> append(Files.createTempFile(directory, "replica", ".log"), start, duration);
+        long bytes = 0;
+        try (ExecutorService threads = Executors.newFixedThreadPool(files)) {
+            for (Future<Long> written : threads.invokeAll(Collections.nCopies(files, writer))) {
+                bytes += written.get();
+            }
+        }
+        double records = (double) bytes / replicas / recordBytes;
+        return new BrokerLoad.Rate(
+                records * 1e9 / (System.nanoTime() - start), (cpuNanos() - startCpu) / 1e3 / records, 0);
+    }
+
+    private static long append(Path file, long start, Duration duration) throws IOException {
+        byte[] random = new byte[BATCH_BYTES];
+        new Random(1).nextBytes(random);
+        ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES).put(random);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            while (System.nanoTime() - start < duration.toNanos()) {
+                for (int i = 0; i < BATCHES_IN_FLIGHT; i++) {
+                    for (batch.clear(); batch.hasRemaining(); ) {
+                        channel.write(batch);
+                    }
+                }
+                channel.force(false);
+            }
+            return channel.size();
+        }
+    }
+
+    private static long cpuNanos() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+    }
+}

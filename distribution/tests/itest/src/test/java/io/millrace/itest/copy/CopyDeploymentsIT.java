@@ -1,0 +1,171 @@
+package io.millrace.itest.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.itest.support.Browser;
+import io.millrace.itest.support.KafkaPeer;
+import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.SecuredNode;
+import io.millrace.testing.Suite;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A copy on a cluster, on Apache Kafka and on a secured node, and its page in the console. */
+@Tag(Suite.FAULTS)
+class CopyDeploymentsIT extends CopyFixture {
+
+    @BeforeEach
+    void createTable() throws Exception {
+        databases("postgresql", "postgresql");
+        // Without a key, a change that is applied twice leaves a second row.
+        source.run("CREATE TABLE t (v int)", "ALTER TABLE t REPLICA IDENTITY FULL", "INSERT INTO t VALUES (0)");
+    }
+
+    @Test
+    void aCopyContinuesOnAnotherNodeOfTheCluster() throws Exception {
+        try (Millrace first = Millrace.start(directory.resolve("cluster1"));
+                Millrace second = Millrace.start(directory.resolve("cluster2"), "--join", first.bootstrap());
+                Millrace third = Millrace.start(directory.resolve("cluster3"), "--join", first.bootstrap())) {
+            survivesItsNode(List.of(first, second, third));
+        }
+    }
+
+    @Test
+    void aCopyContinuesOnAnotherNodeOfAGroupOnKafka() throws Exception {
+        try (KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka"))) {
+            kafka.start();
+            String[] options = {"--kafka", kafka.bootstrap(), "--set", "group.id=copies"};
+            try (Millrace first = Millrace.start(directory.resolve("group1"), options);
+                    Millrace second = Millrace.start(directory.resolve("group2"), options)) {
+                survivesItsNode(List.of(first, second));
+            }
+        }
+    }
+
+    private void survivesItsNode(List<Millrace> nodes) throws Exception {
+        node = nodes.getLast();
+        node.await("the connector runtime", TIMEOUT, () -> nodes.stream().allMatch(each -> each.answers("/copies")));
+        create();
+        awaitState("streaming");
+        if (nodes.size() > 2) {
+            node.await("all replicas", TIMEOUT, this::isReplicated);
+        }
+        JsonNode tasks = node.get("/connectors/" + source.name() + "/status").get("tasks");
+        String worker = tasks.get(0).get("worker_id").asText();
+        assertThat(tasks.get(1).get("worker_id").asText()).isEqualTo(worker);
+        Millrace victim = nodes.stream()
+                .filter(each -> each.url().endsWith(worker.substring(worker.lastIndexOf(':'))))
+                .findFirst()
+                .orElseThrow();
+        node = nodes.get((nodes.indexOf(victim) + 1) % nodes.size());
+        // A second snapshot would remove this row.
+        target.run("INSERT INTO t VALUES (-1)");
+        for (int i = 1; i <= 100; i++) {
+            source.run("INSERT INTO t VALUES (" + i + ")");
+            if (i == 50) {
+                victim.kill();
+            }
+        }
+        awaitRows("SELECT count(*), count(DISTINCT v), min(v) FROM t", "102|102|-1");
+        target.run("DELETE FROM t WHERE v = -1");
+        awaitState("streaming");
+        assertThat(run("cutover").get("cut_over").asBoolean()).isTrue();
+        assertThat(source.rows("SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"))
+                .isEmpty();
+    }
+
+    private boolean isReplicated() {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join();
+            return admin
+                    .describeTopics(topics)
+                    .allTopicNames()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .values()
+                    .stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .allMatch(partition -> partition.isr().size() == 3);
+        }
+    }
+
+    @Test
+    void aSecuredNodeCopiesWithoutStoringThePassword() throws Exception {
+        String config = JSON.writeValueAsString(Map.of(
+                "name",
+                source.name(),
+                "config",
+                Map.of(
+                        "source",
+                        source.url()
+                                .replace(
+                                        "@",
+                                        ":${file:" + directory.resolve("secured/etc/db.properties") + ":password}@"),
+                        "target",
+                        target.url())));
+        try (SecuredNode secured = SecuredNode.start(directory.resolve("secured"), Map.of())) {
+            Files.writeString(secured.file("etc/db.properties"), "password=never-stored");
+            secured.addUser("nobody", "");
+            assertThat(secured.send("nobody", "POST", "/copies", config).statusCode())
+                    .isEqualTo(403);
+            secured.succeed("POST", "/copies", config);
+            awaitRows("SELECT v FROM t", "0");
+            source.run("INSERT INTO t VALUES (1)");
+            awaitRows("SELECT v FROM t", "0", "1");
+            String path = "/copies/" + source.name();
+            assertThat(secured.send("nobody", "GET", path, "").statusCode()).isEqualTo(403);
+            secured.succeed("POST", path + "/verify", "");
+            secured.await(
+                    "the verification",
+                    () -> JSON.readTree(secured.succeed("GET", path, ""))
+                            .at("/operation/result/equal")
+                            .asBoolean());
+            try (Stream<Path> files = Files.walk(secured.file("data"))) {
+                assertThat(files.filter(file -> file.toString().endsWith(".log")))
+                        .isNotEmpty()
+                        .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)
+                                        .contains("never-stored"))
+                                .as("%s", file)
+                                .isFalse());
+            }
+            assertThat(JSON.readTree(secured.succeed("DELETE", path, "")).get("warnings"))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void theConsoleShowsProgressAndErrors() throws Exception {
+        assumeTrue(Browser.executable().isPresent(), "Chromium is not installed");
+        try (Millrace started = Millrace.start(directory.resolve("console"));
+                Browser browser =
+                        Browser.open(Browser.executable().orElseThrow(), directory, started.url() + "/#/copies")) {
+            node = started;
+            browser.awaitText("There are no database copies.");
+            create();
+            awaitState("streaming");
+            browser.await("document.querySelector('progress[aria-label=\"Snapshot of public.t\"]')?.value === 1");
+            source.run("CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY)");
+            browser.awaitText("it is unlogged");
+            assertThat(browser.unnamedElements()).isEmpty();
+            assertThat(browser.errors()).isEmpty();
+            deleteCopies();
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.millrace.itest.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.SecuredNode;
+import io.millrace.itest.support.SqlConnection;
+import io.millrace.testing.Suite;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The users and ACLs of a secured node apply to every statement. */
+@Tag(Suite.COMPAT)
+class SqlSecurityIT {
+
+    private static final String DENIED = "42501";
+
+    private final int port = Millrace.freePort();
+
+    private SqlConnection connect(SecuredNode node, String user, String password) throws SQLException {
+        return SqlConnection.to(
+                port,
+                "millrace?user=" + user + "&password=" + password + "&sslmode=verify-full&sslrootcert="
+                        + node.file("etc/tls/ca.crt"));
+    }
+
+    @Test
+    void usersReachOnlyTheirTopicsAndNobodySeesAPassword(@TempDir Path directory) throws Exception {
+        try (SqlShop shop = new SqlShop(directory);
+                SecuredNode node = SecuredNode.start(directory, Map.of(), "--set", "sql.listen=127.0.0.1:" + port)) {
+            node.addUser("ann", ", \"read\": [\"revenue\", \"mine\", \"plain\"], \"write\": [\"mine\", \"copy\"]");
+            node.await(
+                    "SQL",
+                    () -> node.send("ann", "POST", "/sql", "{\"sql\": \"\"}").statusCode() == 200);
+            assertThatThrownBy(() -> connect(node, "ann", "wrong")).hasFieldOrPropertyWithValue("SQLState", "28P01");
+            assertThat(node.send(SecuredNode.ANONYMOUS, "POST", "/sql", "{\"sql\": \"SELECT 1\"}")
+                            .statusCode())
+                    .isEqualTo(401);
+            try (SqlConnection admin = connect(node, SecuredNode.ADMIN, node.password(SecuredNode.ADMIN));
+                    SqlConnection ann = connect(node, "ann", node.password("ann"))) {
+                shop.createPipeline(admin);
+                admin.run("CREATE TABLE salaries (id int PRIMARY KEY); CREATE VIEW plain AS TABLE salaries");
+                shop.assertRevenueIsExact(ann);
+                checkDenials(ann, shop);
+                assertThat(node.send("ann", "POST", "/sql", "{\"sql\": \"TABLE salaries\"}")
+                                .body())
+                        .contains(DENIED);
+                checkPasswords(node, admin);
+                checkRevocation(node, admin, ann);
+            }
+            try (Stream<Path> logs = Files.list(node.file("data/logs"))) {
+                for (Path log : logs.toList()) {
+                    assertThat(log).content().doesNotContain(SqlShop.PASSWORD, node.password("ann"));
+                }
+            }
+        }
+    }
+
+    private static void checkDenials(SqlConnection ann, SqlShop shop) throws SQLException {
+        for (String statement : List.of(
+                "TABLE shop.orders",
+                "TABLE \"shop.public.orders\"",
+                "TABLE plain",
+                "TABLE absent",
+                "TABLE _sql_catalog",
+                "TABLE \"connect-configs\"",
+                "SELECT (SELECT max(id) FROM salaries) FROM revenue",
+                "SUBSCRIBE shop.orders",
+                "DESCRIBE salaries",
+                "EXPLAIN TABLE salaries",
+                "EXPLAIN SINK report",
+                "SHOW CREATE SOURCE shop",
+                "INSERT INTO salaries VALUES (1)",
+                "UPDATE salaries SET id = 2",
+                "DELETE FROM salaries",
+                "TRUNCATE salaries",
+                "CREATE TABLE other (id int)",
+                "CREATE VIEW other AS TABLE revenue",
+                "CREATE MATERIALIZED VIEW other AS TABLE revenue",
+                "CREATE MATERIALIZED VIEW mine AS TABLE shop.orders",
+                "CREATE MATERIALIZED VIEW mine AS TABLE plain",
+                "CREATE SOURCE mine FROM TOPIC 'salaries'",
+                "CREATE SOURCE mine FROM '" + shop.url("shop") + "'",
+                "CREATE SINK mine FROM revenue INTO '" + shop.url("reports") + "'",
+                "CREATE SINK mine FROM revenue INTO TOPIC 'other'",
+                "CREATE SINK mine FROM salaries INTO TOPIC 'copy'",
+                "DROP MATERIALIZED VIEW revenue CASCADE",
+                "DROP SINK report")) {
+            ann.assertFails(statement, DENIED);
+        }
+        assertThat(ann.run("SHOW TOPICS")).containsExactly("revenue|1");
+        assertThat(ann.run("SHOW SOURCES")).isEmpty();
+        assertThat(ann.run("SHOW TABLES")).isEmpty();
+        assertThat(ann.run("SELECT DISTINCT table_name FROM information_schema.columns WHERE table_schema IN"
+                        + " ('public', 'shop')"))
+                .containsExactly("plain", "revenue");
+    }
+
+    private static void checkPasswords(SecuredNode node, SqlConnection admin) throws Exception {
+        String connector =
+                "/connectors/" + admin.rows("SHOW SOURCES").getFirst().get(3);
+        String config = node.succeed("GET", connector + "/config", "");
+        assertThat(config
+                        + node.succeed("PUT", connector + "/config", config)
+                        + node.succeed("GET", connector + "/tasks", ""))
+                .contains("[hidden]")
+                .doesNotContain(SqlShop.PASSWORD);
+        assertThat(admin.run("SELECT _value FROM \"connect-configs\"").toString())
+                .as("the stored settings")
+                .contains(SqlShop.PASSWORD)
+                .doesNotContain("[hidden]");
+    }
+
+    private static void checkRevocation(SecuredNode node, SqlConnection admin, SqlConnection ann) throws Exception {
+        ann.run("CREATE MATERIALIZED VIEW mine AS SELECT sum(total) FROM revenue");
+        assertThat(ann.run("TABLE mine")).isEqualTo(admin.run("SELECT sum(total) FROM revenue"));
+        AclBinding denial = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "revenue", PatternType.LITERAL),
+                new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.DENY));
+        try (Admin acls = node.admin()) {
+            acls.createAcls(List.of(denial)).all().get();
+            node.await(
+                    "the view to wait",
+                    () -> admin.run("SHOW MATERIALIZED VIEWS").getFirst().startsWith("mine|WAITING"));
+            ann.assertFails("TABLE revenue", DENIED);
+            acls.deleteAcls(List.of(denial.toFilter())).all().get();
+            node.await(
+                    "the view to run",
+                    () -> admin.run("SHOW MATERIALIZED VIEWS").getFirst().startsWith("mine|RUNNING"));
+        }
+        node.succeed("DELETE", "/users/ann", "");
+        ann.assertFails("SELECT 1", "28000");
+    }
+}
