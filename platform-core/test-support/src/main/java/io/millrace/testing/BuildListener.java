@@ -11,8 +11,9 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Reports at the end of a module's tests what Maven's summary leaves out: the reason for each skip, and the command
- * that replays each failure. With {@code -Dmillrace.strict}, a skip outside {@link AllowedSkips} fails the build.
+ * Reports at the end of a module's tests what Maven's summary leaves out: the time of each class, the reason for each
+ * skip, and the command that replays each failure. With {@code -Dmillrace.strict}, a skip outside {@link AllowedSkips}
+ * fails the build.
  *
  * <p>This is a session listener because JUnit swallows the exceptions of execution listeners.
  */
@@ -46,6 +47,7 @@ public final class BuildListener implements LauncherSessionListener {
                 .normalize();
         ReplayCommand replay = new ReplayCommand(
                 root.relativize(module).toString(), properties.getProperty("millrace.suite", ""), Seed.get());
+        outcomes.timings().forEach(timing -> out.println("TIME " + timing));
         outcomes.skips().forEach(skip -> out.println("SKIPPED " + skip));
         outcomes.failures().forEach(test -> out.println("REPLAY " + replay.of(test.className(), test.method())));
         if (Boolean.parseBoolean(properties.getProperty("millrace.strict"))) {

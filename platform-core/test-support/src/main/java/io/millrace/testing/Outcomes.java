@@ -1,8 +1,13 @@
 package io.millrace.testing;
 
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
@@ -12,7 +17,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
-/** Collects the tests that were skipped or failed. Thread-safe, since classes run in parallel. */
+/** Collects the tests that were skipped or failed, and the time of each class. Thread-safe. */
 final class Outcomes implements TestExecutionListener {
 
     /** @param method null for a whole class */
@@ -32,8 +37,18 @@ final class Outcomes implements TestExecutionListener {
         }
     }
 
+    record Timing(Test test, Duration elapsed) {
+
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "%6.1f s %s", elapsed.toMillis() / 1000.0, test);
+        }
+    }
+
     private final Queue<Skip> skips = new ConcurrentLinkedQueue<>();
     private final Queue<Test> failures = new ConcurrentLinkedQueue<>();
+    private final Map<TestIdentifier, Long> startNanos = new ConcurrentHashMap<>();
+    private final Queue<Timing> timings = new ConcurrentLinkedQueue<>();
     private volatile TestPlan plan;
 
     List<Skip> skips() {
@@ -42,6 +57,13 @@ final class Outcomes implements TestExecutionListener {
 
     List<Test> failures() {
         return failures.stream().distinct().toList();
+    }
+
+    /** Returns the time of each class, the slowest first. */
+    List<Timing> timings() {
+        return timings.stream()
+                .sorted(Comparator.comparing(Timing::elapsed).reversed())
+                .toList();
     }
 
     @Override
@@ -55,7 +77,18 @@ final class Outcomes implements TestExecutionListener {
     }
 
     @Override
+    public void executionStarted(TestIdentifier test) {
+        if (test.getSource().orElse(null) instanceof ClassSource) {
+            startNanos.put(test, System.nanoTime());
+        }
+    }
+
+    @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        Long start = startNanos.remove(test);
+        if (start != null) {
+            timings.add(new Timing(locate(test), Duration.ofNanos(System.nanoTime() - start)));
+        }
         switch (result.getStatus()) {
             case ABORTED ->
                 skips.add(new Skip(

@@ -82,7 +82,7 @@ class BuildListenerTest {
         Files.writeString(list, "# comment\n\nno IPv6 | not on every network\n");
         properties.setProperty("millrace.root", root.toString());
         assertThat(run(skipping))
-                .startsWith("SKIPPED BuildListenerTest$" + skipping.getSimpleName())
+                .contains("SKIPPED BuildListenerTest$" + skipping.getSimpleName())
                 .contains(MISSING);
 
         properties.setProperty("millrace.strict", "true");
@@ -100,10 +100,20 @@ class BuildListenerTest {
         properties.setProperty("millrace.root", "../../..");
         properties.setProperty("millrace.suite", "search");
         assertThat(run(Failing.class).lines())
+                .filteredOn(line -> !line.startsWith("TIME "))
                 .containsExactly(
                         "REPLAY ./mvnw package -Psearch -pl distribution/tests/structure -am -DskipLint -Dseed="
                                 + Seed.get()
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest='BuildListenerTest$Failing#test'");
+    }
+
+    @Test
+    void theTimeOfAClassIsPrintedOnce() {
+        assertThat(run(Failing.class).lines())
+                .filteredOn(line -> line.startsWith("TIME "))
+                .singleElement()
+                .asString()
+                .matches("TIME +\\d+\\.\\d s BuildListenerTest\\$Failing");
     }
 
     @Test
