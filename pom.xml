@@ -30,9 +30,11 @@
     <!-- Lets the build pass modules that lack the named test. distribution/tests/itest still fails on an unknown name. -->
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <test.jvm>-XX:-UsePerfData</test.jvm>
-    <!-- The gate runs every test that is not in a named suite. -->
+    <!-- The two tiers of CI. The gate runs every test that is in neither the e2e tier nor a named suite. -->
+    <gate.tags>!e2e &amp; !faults &amp; !compat &amp; !timing &amp; !search</gate.tags>
+    <e2e.tags>e2e &amp; !timing</e2e.tags>
     <test.suite/>
-    <test.tags>!faults &amp; !compat &amp; !timing &amp; !search</test.tags>
+    <test.tags>${gate.tags}</test.tags>
     <unit.tags>${test.tags}</unit.tags>
     <integration.tags>${test.tags}</integration.tags>
     <test.options/>
@@ -357,6 +359,10 @@
       <activation><property><name>!it.test</name></property></activation>
       <properties><test.jvm>-XX:-UsePerfData -XX:TieredStopAtLevel=1</test.jvm></properties>
     </profile>
+    <profile>
+      <id>e2e</id>
+      <properties><test.suite>e2e</test.suite><test.tags>${e2e.tags}</test.tags></properties>
+    </profile>
     <!-- The named suites; CONTRIBUTING.md describes them. -->
     <profile>
       <id>faults</id>
@@ -372,7 +378,7 @@
         <test.suite>timing</test.suite>
         <test.tags>timing</test.tags>
         <test.jvm>-XX:-UsePerfData</test.jvm>
-        <test.options>-Djunit.jupiter.execution.parallel.enabled=false -Dmillrace.throughput.rounds=1</test.options>
+        <test.options>-Djunit.jupiter.execution.parallel.enabled=false</test.options>
       </properties>
     </profile>
     <profile>

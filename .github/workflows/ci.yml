@@ -15,12 +15,12 @@ jobs:
   test:
     name: ${{ matrix.suite }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.suite == 'gate' && 30 || 240 }}
+    timeout-minutes: ${{ (matrix.suite == 'gate' || matrix.suite == 'e2e') && 45 || 300 }}
     strategy:
       fail-fast: false
       matrix:
-        # Every change runs the gate. Nightly and manual runs add all suites.
-        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["gate"]' || '["gate", "faults", "compat", "timing", "search"]') }}
+        # Every change runs both tiers. Nightly and manual runs add all suites.
+        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["gate", "e2e"]' || '["gate", "e2e", "faults", "compat", "timing", "search"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,7 +31,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - if: matrix.suite == 'compat'
+      - if: matrix.suite == 'faults' || matrix.suite == 'compat'
         uses: mamba-org/setup-micromamba@v2
       # As root, for the tests that mount disks and create networks. Nodes under test look for their JDK on PATH.
       - run: sudo -H env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${{ matrix.suite }}

@@ -1,10 +1,16 @@
 package io.millrace.testing;
 
 /**
- * JUnit tags. A test with one of the first four runs in the Maven profile of that name, and not in the gate
+ * JUnit tags. A test with one of the first five runs in the Maven profile of that name, and not in the gate
  * ({@code ./mvnw verify}).
  */
 public final class Suite {
+
+    /**
+     * The second tier of CI, under the gate's rules. A test that also belongs to a suite runs here with the fixed
+     * {@link Seed}, and there with a new one.
+     */
+    public static final String E2E = "e2e";
 
     /** Repeated kills, power loss, full disks and connection resets under load. */
     public static final String FAULTS = "faults";

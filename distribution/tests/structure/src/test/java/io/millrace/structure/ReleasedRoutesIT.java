@@ -1,7 +1,6 @@
 package io.millrace.structure;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -10,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * class of the product has as a constant. Resources that compare path segments one by one have no such constants; their
  * paths are in the permission table, which {@link RoutesTest} checks.
  */
-@Tag(Suite.COMPAT)
 class ReleasedRoutesIT {
 
     private static final List<String> METHODS = List.of("GET", "POST", "PUT", "PATCH", "DELETE");

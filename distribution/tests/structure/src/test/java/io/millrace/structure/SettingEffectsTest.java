@@ -2,12 +2,10 @@ package io.millrace.structure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.TestSources;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,25 +29,11 @@ class SettingEffectsTest {
 
     @BeforeAll
     static void findTestClasses() throws IOException {
-        Files.walkFileTree(PROJECT, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                boolean skip =
-                        Stream.of("target", ".git", "src/main", "demo-data").anyMatch(directory::endsWith);
-                return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                String name = file.getFileName().toString();
-                if (name.endsWith("Test.java") || name.endsWith("IT.java")) {
-                    TEST_CLASSES
-                            .computeIfAbsent(name.replace(".java", ""), _ -> new ArrayList<>())
-                            .add(file);
-                }
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        for (Path file : TestSources.of(PROJECT)) {
+            TEST_CLASSES
+                    .computeIfAbsent(file.getFileName().toString().replace(".java", ""), _ -> new ArrayList<>())
+                    .add(PROJECT.resolve(file));
+        }
     }
 
     @Test

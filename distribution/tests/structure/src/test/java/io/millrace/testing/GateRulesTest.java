@@ -3,11 +3,8 @@ package io.millrace.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scans all test sources for code that would make the gate flaky, and for tests that never run. */
+/** Scans all test sources for code that would make a tier of CI flaky, and for tests that never run. */
 class GateRulesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
@@ -30,6 +27,8 @@ class GateRulesTest {
     private static final Pattern SWITCHED_OFF = Pattern.compile("(?m)^\\s*@(Disabled|Enabled)\\w*");
     private static final Pattern TIME_BOUND = Pattern.compile(
             "assertTimeout" + "|assertThat\\([^;]*(nanoTime|currentTimeMillis)\\(\\) - [^;]*\\.(isLessThan|isBetween)");
+    private static final Pattern SLEEP = Pattern.compile("\\.sleep\\(");
+    private static final Pattern IN_E2E = Pattern.compile("(?m)^\\s*@Tag\\(Suite\\.E2E\\)");
     private static final Pattern CLASS_IN_SUITE = Pattern.compile("(?m)^@Tag\\(Suite\\.(FAULTS|COMPAT|TIMING)\\)");
     private static final Pattern TIMING_METHOD = Pattern.compile("(?ms)^    @Tag\\(Suite\\.TIMING\\).*?^    }$");
 
@@ -38,26 +37,11 @@ class GateRulesTest {
 
     @BeforeAll
     static void readSources() throws IOException {
-        Files.walkFileTree(PROJECT, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                boolean skip = directory.endsWith("target")
-                        || directory.endsWith(".git")
-                        || directory.endsWith("src/main")
-                        || directory.endsWith("demo-data")
-                        || directory.endsWith("io/millrace/testing");
-                return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+        for (Path file : TestSources.of(PROJECT)) {
+            if (!file.getParent().endsWith("io/millrace/testing")) {
+                SOURCES.put(file.toString(), Files.readString(PROJECT.resolve(file)));
             }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                String path = PROJECT.relativize(file).toString();
-                if (path.contains("src/test/java/") && path.endsWith(".java")) {
-                    SOURCES.put(path, Files.readString(file));
-                }
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        }
         assertThat(SOURCES).hasSizeGreaterThan(300);
     }
 
@@ -70,7 +54,8 @@ class GateRulesTest {
 
     @Test
     void theSearchSuiteRunsEverySeededTestOfTheGate() {
-        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find()
+        assertThat(files((path, source) -> HAS_TESTS.matcher(source).find()
+                        && !isBenchmark(path)
                         && source.contains("Seed.get()")
                         && !source.contains("@Tag(Suite.SEEDED)")
                         && !CLASS_IN_SUITE.matcher(source).find()))
@@ -79,14 +64,34 @@ class GateRulesTest {
     }
 
     @Test
-    void theGateHasNoUpperBoundOnElapsedTime() {
-        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find()
-                        && !CLASS_IN_SUITE.matcher(source).find()
-                        && TIME_BOUND
-                                .matcher(TIMING_METHOD.matcher(source).replaceAll(""))
-                                .find()))
+    void neitherTierHasAnUpperBoundOnElapsedTime() {
+        assertThat(files((path, source) -> runsInATier(path, source)
+                        && TIME_BOUND.matcher(withoutTiming(source)).find()))
                 .as("assert the outcome, or add @Tag(Suite.TIMING)")
                 .isEmpty();
+    }
+
+    @Test
+    void neitherTierSleeps() {
+        assertThat(files((path, source) -> runsInATier(path, source)
+                        && SLEEP.matcher(withoutTiming(source)).find()))
+                .as("await a condition, or step a clock")
+                .isEmpty();
+    }
+
+    private static boolean runsInATier(String path, String source) {
+        return HAS_TESTS.matcher(source).find()
+                && !isBenchmark(path)
+                && (IN_E2E.matcher(source).find()
+                        || !CLASS_IN_SUITE.matcher(source).find());
+    }
+
+    private static boolean isBenchmark(String path) {
+        return path.startsWith("distribution/tests/benchmarks/") && path.endsWith("Benchmark.java");
+    }
+
+    private static String withoutTiming(String source) {
+        return TIMING_METHOD.matcher(source).replaceAll("");
     }
 
     @Test
@@ -96,10 +101,18 @@ class GateRulesTest {
                 .isEmpty();
         assertThat(files((path, source) -> HAS_TESTS.matcher(source).find()
                         && !source.contains("abstract class")
+                        && !isBenchmark(path)
                         && !path.endsWith("Test.java")
                         && !path.endsWith("IT.java")))
                 .as("Maven runs only *Test and *IT")
                 .isEmpty();
+    }
+
+    @Test
+    void everyTestOfTheE2eTierIsWhereCiLooksForIt() {
+        assertThat(files((_, source) -> IN_E2E.matcher(source).find()))
+                .isNotEmpty()
+                .allMatch(path -> path.startsWith("distribution/tests/itest/") && path.endsWith("IT.java"));
     }
 
     @Test

@@ -54,6 +54,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void aRestoredNodeHasTheRecordsOffsetsAndSettingsOfTheBackup() throws Exception {
         Millrace original = start("original");
@@ -119,6 +120,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void aBackupOfThreeNodesUnderLoadIsOneInstantAndItsPipelinesResumeExactlyOnce() throws Exception {
         Millrace first = start("a");
@@ -177,6 +179,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void aBackupOfASecuredNodeIsPrivateAndItsRestoreStaysSecured() throws Exception {
         try (SecuredNode node = SecuredNode.start(directory.resolve("secured"), Map.of())) {

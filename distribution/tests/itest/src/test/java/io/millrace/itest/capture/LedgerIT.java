@@ -53,6 +53,7 @@ class LedgerIT {
     private Path directory;
 
     @Test
+    @Tag(Suite.E2E)
     void twoDatabasesAreEqualAlthoughTheNodeBetweenThemIsKilled() throws Exception {
         long seed = Seed.get();
         System.out.println("seed=" + seed);

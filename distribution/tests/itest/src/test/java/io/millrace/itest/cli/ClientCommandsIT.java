@@ -39,6 +39,7 @@ class ClientCommandsIT {
     private Path directory;
 
     @Test
+    @Tag(Suite.E2E)
     void recordsAreCopiedFoundAndResumed() throws Exception {
         try (Millrace node = Millrace.start(directory.resolve("data"))) {
             shell(

@@ -47,6 +47,7 @@ class ForeignClientsIT {
     }
 
     @ParameterizedTest
+    @Tag(Suite.E2E)
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void kcatProducesAndConsumes(String codec) throws Exception {
         assumeRuns("kcat", "kcat", "-V");

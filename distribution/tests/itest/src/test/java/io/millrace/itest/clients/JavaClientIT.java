@@ -86,6 +86,7 @@ class JavaClientIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void offsetsCommitWithTheTransactionThatMadeTheOutput() throws Exception {
         createTopic("java-in");

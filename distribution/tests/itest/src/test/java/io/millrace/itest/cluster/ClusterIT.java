@@ -34,6 +34,7 @@ class ClusterIT {
     Path directory;
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.COMPAT)
     void everyNodeReportsAllNodesAndHasTheSamePlugins() throws Exception {
         Path early = PluginFile.sample("1").writeTo(directory.resolve("early-1.0.0.jar"));

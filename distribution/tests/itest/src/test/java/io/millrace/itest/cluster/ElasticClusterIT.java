@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.IdempotentWriter;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.Result;
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -66,6 +67,7 @@ class ElasticClusterIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void itGrowsHealsRollsAndShrinksWithoutLosingOrFailingAWrite() throws Exception {
         start(0, 1, 2);
         try (IdempotentWriter writer = startWriting()) {
@@ -244,7 +246,7 @@ class ElasticClusterIT {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("waited for " + what + ": " + nodes() + any().get("/cluster/moves"));
             }
-            Thread.sleep(500);
+            Pause.aMoment();
         }
         System.out.printf("%d s: %s%n", (System.nanoTime() - began) / 1_000_000_000, what);
     }

@@ -63,6 +63,7 @@ class ConnectRuntimeIT {
 
     /** What Kafka Connect 4.3.1 wrote for the same record and connector; only the stack trace is its own. */
     @Test
+    @Tag(Suite.E2E)
     void deadLettersHaveKafkasHeadersAndNoneIsLostHoweverOftenThePlatformIsKilled() throws Exception {
         Path data = folder.resolve("data");
         Path out = folder.resolve("letters.txt");

@@ -49,6 +49,7 @@ class ConnectorTasksInClusterIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void tasksAreSpreadAndStayExactlyOnce() throws Exception {
         connectors = new DiaryConnectors(directory);
         Millrace first = start();

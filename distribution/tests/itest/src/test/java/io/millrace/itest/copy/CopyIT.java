@@ -86,7 +86,7 @@ class CopyIT extends CopyFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"postgresql,postgresql", "mariadb,postgresql", "postgresql,mariadb", "mysql,mysql"})
+    @CsvSource({"postgresql,postgresql", "postgresql,mariadb", "mysql,mysql"})
     void randomSchemasAndChangesArriveAlthoughTheNodeIsKilled(String from, String to) throws Exception {
         databases(from, to);
         try (CopyWorkload workload = new CopyWorkload(Seed.get(), source, CopiedTypes.of(source, target))) {
@@ -111,6 +111,13 @@ class CopyIT extends CopyFixture {
     }
 
     @Test
+    @Tag(Suite.E2E)
+    void aCopyFromMariaDbContinuesAfterAKill() throws Exception {
+        randomSchemasAndChangesArriveAlthoughTheNodeIsKilled("mariadb", "postgresql");
+    }
+
+    @Test
+    @Tag(Suite.E2E)
     void verifyFindsPlantedDifferencesWhileTheSourceIsWrittenAndRepairsThem() throws Exception {
         databases("postgresql", "postgresql");
         source.run(
@@ -308,6 +315,7 @@ class CopyIT extends CopyFixture {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void partitionsTypesAndDroppedDataFollowAndCutoverLeavesAWritableDatabase() throws Exception {
         databases("postgresql", "postgresql");
         source.run(

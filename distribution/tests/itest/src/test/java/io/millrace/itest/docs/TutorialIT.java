@@ -47,6 +47,7 @@ class TutorialIT {
     private Path directory;
 
     @Test
+    @Tag(Suite.E2E)
     void theWordCountRunsAsItsPageSays() throws Exception {
         try (PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.read(

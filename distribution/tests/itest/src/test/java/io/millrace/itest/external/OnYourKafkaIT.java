@@ -146,6 +146,7 @@ class OnYourKafkaIT {
 
     /** {@code -Dmillrace.changes=} sets how often the connectors move to Millrace and back. */
     @Test
+    @Tag(Suite.E2E)
     void connectorsResumeFromTheirOffsetsInBothDirections() throws Exception {
         Path source = directory.resolve("source.txt");
         Path delivered = directory.resolve("delivered.txt");

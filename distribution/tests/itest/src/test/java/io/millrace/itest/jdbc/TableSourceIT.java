@@ -60,6 +60,7 @@ class TableSourceIT {
     private Path directory;
 
     @Test
+    @Tag(Suite.E2E)
     void eachRowArrivesExactlyOnceDespiteKills() throws Exception {
         long seed = Seed.get();
         System.out.println("seed " + seed);
@@ -176,9 +177,9 @@ class TableSourceIT {
                 read.set(id);
                 last = System.nanoTime();
             }
-            assertThat(System.nanoTime() - last)
-                    .as("ns without a row, after %d of %d", read.cardinality(), rows)
-                    .isLessThan(TIMEOUT.toNanos());
+            if (System.nanoTime() - last > TIMEOUT.toNanos()) {
+                throw new AssertionError("no row for " + TIMEOUT + ", after " + read.cardinality() + " of " + rows);
+            }
         }
     }
 

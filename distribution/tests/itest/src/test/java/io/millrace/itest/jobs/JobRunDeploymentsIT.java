@@ -53,6 +53,7 @@ class JobRunDeploymentsIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void theProgramRunsAgainAfterTheNodeIsKilledAndItsHooksRunWhenTheNodeStops() throws Exception {
         CountingAppJob job = new CountingAppJob(directory, "restart");
         try (Millrace node = startNode("data", port)) {

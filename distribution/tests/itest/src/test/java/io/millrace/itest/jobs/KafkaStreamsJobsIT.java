@@ -96,6 +96,7 @@ class KafkaStreamsJobsIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void programsGiveExactResultsAcrossAKillASwapAndAChangeOfEngine() throws Exception {
         killSwapAndChangeEngine("millrace", "kafka-streams");

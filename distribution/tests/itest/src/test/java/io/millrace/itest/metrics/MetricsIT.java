@@ -102,6 +102,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void aScrapeIsWellFormedAndCountsWhatWasSentReadAndMoved() {
         Map<String, Double> samples = scrape();
         assertThat(number(samples, "kafka_server_brokertopicmetrics_messagesin_total{topic=\"" + TOPIC + "\"}")).isEqualTo(RECORDS);
@@ -169,6 +170,7 @@ class MetricsIT {
 
     /** The list is of what published dashboards and exporter rules for Kafka and Kafka Connect select, as far as a node without peers has it. */
     @Test
+    @Tag(Suite.E2E)
     void mbeansHaveTheNamesAndAttributesThatDashboardsForKafkaRead() throws Exception {
         List<String> wanted;
         try (InputStream list = MetricsIT.class.getResourceAsStream("/dashboard-mbeans.txt")) {

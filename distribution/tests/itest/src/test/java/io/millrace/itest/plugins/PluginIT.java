@@ -68,6 +68,7 @@ class PluginIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.COMPAT)
     void aPluginComesFromAUrlAndFromTheDeployFolderAndGoesWithItsFile() throws Exception {
         Path data = folder.resolve("data");

@@ -90,6 +90,7 @@ class SettingsIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void aSettingThatCannotTakeEffectIsReportedAtTheStart() {
         try (Millrace node = Millrace.fork(
                 directory.resolve("data"),

@@ -65,6 +65,7 @@ class SqlClusterIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void threeNodesKeepViewsExactWhileOneIsKilled() throws Exception {
         String first = add().process.bootstrap();
@@ -74,6 +75,7 @@ class SqlClusterIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     @Tag(Suite.COMPAT)
     void twoNodesOnApacheKafkaKeepViewsExactWhileOneIsKilled() throws Exception {
         try (KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka"))) {

@@ -41,6 +41,7 @@ class SqlSecurityIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void usersReachOnlyTheirTopicsAndNobodySeesAPassword(@TempDir Path directory) throws Exception {
         try (SqlShop shop = new SqlShop(directory);
                 SecuredNode node = SecuredNode.start(directory, Map.of(), "--set", "sql.listen=127.0.0.1:" + port)) {

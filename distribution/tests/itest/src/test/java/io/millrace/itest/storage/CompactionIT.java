@@ -60,6 +60,7 @@ class CompactionIT {
     private volatile Exception refused;
 
     @Test
+    @Tag(Suite.E2E)
     @Timeout(3600)
     void theLatestOfEachKeySurvivesKillNineInTheMiddleOfACleaning() throws Exception {
         long seed = Seed.get();

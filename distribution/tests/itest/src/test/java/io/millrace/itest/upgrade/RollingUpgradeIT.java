@@ -42,6 +42,7 @@ class RollingUpgradeIT {
     private final List<Millrace> nodes = new ArrayList<>();
 
     @Test
+    @Tag(Suite.E2E)
     void nothingIsLostAndTheMetadataVersionRisesOnlyWithTheLastNode() throws Exception {
         Path earlier = EarlierRelease.of(EARLIER);
         try {
