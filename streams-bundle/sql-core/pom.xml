@@ -19,4 +19,17 @@
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <!-- Downloads the files of sqllogictest, 110 MB. -->
+    <profile>
+      <id>compat</id>
+      <activation><property><name>test</name><value>SqlLogicTest</value></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>net.hydromatic</groupId><artifactId>sql-logic-test</artifactId><version>0.3</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

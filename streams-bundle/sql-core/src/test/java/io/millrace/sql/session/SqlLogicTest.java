@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.net.JarURLConnection;
+import java.net.URL;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -27,16 +29,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs SQLite's sqllogictest as one-time queries on tables in memory. It needs a
- * download; CONTRIBUTING.md has the command.
+ * Runs SQLite's sqllogictest as one-time queries on tables in memory.
  *
- * <p>{@code -Dslt.jar} is the archive of the files. {@code -Dslt.files} is a pattern for their names, and
- * {@code -Dslt.every=N} runs every Nth query.
+ * <p>By default it runs a sample, whose counts are pinned. {@code -Dslt.files} is a pattern for the names of the files,
+ * and {@code -Dslt.every=N} runs every Nth query. Any other selection only has to be free of wrong answers.
  */
 @Tag(Suite.COMPAT)
 class SqlLogicTest {
 
-    private final int every = Integer.getInteger("slt.every", 1);
+    /** The five files named select, and the first file of each generated series. */
+    private static final String SAMPLE_FILES = "test/(select\\d|.*/slt_good_0)\\.test";
+
+    private static final int SAMPLE_EVERY = 10;
+
+    private final String selection = System.getProperty("slt.files", SAMPLE_FILES);
+    private final int every = Integer.getInteger("slt.every", SAMPLE_EVERY);
     private final Map<String, Integer> rejections = new TreeMap<>();
     private final Map<String, String> examples = new TreeMap<>();
     private final List<String> wrong = new ArrayList<>();
@@ -45,12 +52,12 @@ class SqlLogicTest {
 
     @Test
     void noAnswerIsWrong() throws IOException, GeneralSecurityException {
-        assumeTrue(System.getProperty("slt.jar") != null, "its .slt files are not downloaded: set -Dslt.jar");
+        URL known = SqlLogicTest.class.getResource("/test/select1.test");
+        assumeTrue(known != null, "sqllogictest is not on the class path: use -Pcompat or -Dtest=SqlLogicTest");
         int files = 0;
-        try (ZipFile archive = new ZipFile(System.getProperty("slt.jar"))) {
+        try (ZipFile archive = ((JarURLConnection) known.openConnection()).getJarFile()) {
             for (ZipEntry entry : archive.stream().toList()) {
-                if (entry.getName().endsWith(".test")
-                        && entry.getName().matches(System.getProperty("slt.files", ".*"))) {
+                if (entry.getName().endsWith(".test") && entry.getName().matches(selection)) {
                     try (InputStream in = archive.getInputStream(entry)) {
                         run(entry.getName(), SltRecord.parse(new String(in.readAllBytes(), UTF_8), "postgresql"));
                     }
@@ -60,16 +67,17 @@ class SqlLogicTest {
         }
         rejections.forEach((reason, count) -> System.out.println(count + " " + reason + ": " + examples.get(reason)));
         wrong.stream().limit(50).forEach(System.out::println);
+        int rejected = rejections.values().stream().mapToInt(Integer::intValue).sum();
         System.out.printf(
                 "sqllogictest, %d files, 1 in %d of %d queries: %d right, %d rejected, %d wrong%n",
-                files,
-                every,
-                queries,
-                right,
-                rejections.values().stream().mapToInt(Integer::intValue).sum(),
-                wrong.size());
+                files, every, queries, right, rejected, wrong.size());
         assertThat(right).isPositive();
         assertThat(wrong.size()).as("wrong answers").isZero();
+        if (selection.equals(SAMPLE_FILES) && every == SAMPLE_EVERY) {
+            assertThat(Map.of("right", right, "rejected", rejected))
+                    .as("the counts, which docs/benchmarks.md also states")
+                    .isEqualTo(Map.of("right", 23_163, "rejected", 71));
+        }
     }
 
     private void run(String file, List<SltRecord> records) throws GeneralSecurityException {
