@@ -70,11 +70,13 @@ public final class CarrierRelief implements AutoCloseable {
         int carriers = scheduler.getParallelism();
         int more = Math.min(MOST, carriers + PROCESSORS);
         if (more > carriers) {
-            LOG.error("no virtual thread was scheduled for at least {} ms and {} are waiting: spinning or blocking code pins all {} carrier threads; raising their number to {}."
-                    + " Find that code with 'jcmd {} Thread.dump_to_file', and remove its plugin", PATIENCE_MS, scheduler.getQueuedVirtualThreadCount(), carriers,
-                    more, ProcessHandle.current().pid());
+            long waiting = scheduler.getQueuedVirtualThreadCount();
             scheduler.setParallelism(more);
             wake(scheduler);
+            // Last, because logging takes locks that may be waiting for a virtual thread to get a carrier.
+            LOG.error("no virtual thread was scheduled for at least {} ms and {} are waiting: spinning or blocking code pins all {} carrier threads; raising their number to {}."
+                    + " Find that code with 'jcmd {} Thread.dump_to_file', and remove its plugin", PATIENCE_MS, waiting, carriers,
+                    more, ProcessHandle.current().pid());
         }
     }
 

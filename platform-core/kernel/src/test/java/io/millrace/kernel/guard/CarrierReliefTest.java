@@ -2,12 +2,17 @@ package io.millrace.kernel.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import java.lang.management.ManagementFactory;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class CarrierReliefTest {
 
@@ -42,6 +47,31 @@ class CarrierReliefTest {
         try (CarrierRelief relief = new CarrierRelief()) {
             relief.start();
             assertThat(turns.await(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void carriersAreAddedEvenIfLoggingWaitsForAVirtualThread() throws Exception {
+        for (int i = 0; i < carriers; i++) {
+            Thread.startVirtualThread(this::spin);
+        }
+        assertThat(spinning.await(30, TimeUnit.SECONDS)).isTrue();
+        // An appender's lock goes to the first in its queue, which may be a virtual thread without a carrier.
+        CompletableFuture<Void> turn = CompletableFuture.runAsync(() -> { }, Thread::startVirtualThread);
+        AppenderBase<ILoggingEvent> blocked = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                turn.join();
+            }
+        };
+        blocked.start();
+        Logger log = (Logger) LoggerFactory.getLogger(CarrierRelief.class);
+        log.addAppender(blocked);
+        try (CarrierRelief relief = new CarrierRelief()) {
+            relief.start();
+            turn.get(60, TimeUnit.SECONDS);
+        } finally {
+            log.detachAppender(blocked);
         }
     }
 
