@@ -63,8 +63,8 @@ class ViewOracleTest {
     private void compare(long seed, int views) throws SQLException {
         int kills = 0;
         for (int round = 0; round < views / VIEWS_PER_ROUND; round++) {
-            // Some rounds have no heap for state, and keep all of it on disk.
-            StateSpace space = new StateSpace(directory.resolve("state"), round % 24 == 22 ? 0 : Long.MAX_VALUE);
+            // Some rounds have no heap for state, and keep all of it in RocksDB. The gate plays rounds 0 and 1.
+            StateSpace space = new StateSpace(directory.resolve("state"), round % 24 == 1 ? 0 : Long.MAX_VALUE);
             Random random = new Random(new SplittableRandom(seed * 10_000 + round).nextLong());
             try (SimulatedCluster cluster = new SimulatedCluster(random, space)) {
                 cluster.advanceRecords = 1 + round % 3 * 10;
