@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.millrace.testing.Suite;
 import java.io.File;
@@ -18,18 +19,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the test classes of {@code classes.txt}. Only the tests in {@code differences.txt} may fail; any other
- * that does is run once more, alone.
+ * Runs the test classes of {@code classes.txt}. Only the tests in {@code differences.txt} may fail; any other that does
+ * is run once more, alone. In each class that runs, the listed tests must still fail unless they vary, and the stated
+ * number of other tests must pass. These two checks are off with {@code only}, {@code nodes} or {@code kafka}.
  *
  * <ul>
  *   <li>{@code -Dupstream.classes=PATTERN} selects classes, each of which costs a process.
@@ -49,6 +53,8 @@ class KafkaGroupTestsIT {
     private static final Pattern CLASSES = Pattern.compile(System.getProperty("upstream.classes", ""));
     private static final String PASSED = "PASSED";
     private static final String FAILED = "FAILED";
+    private static final boolean PINNED =
+            Stream.of("only", "nodes", "kafka").allMatch(option -> System.getProperty("upstream." + option) == null);
 
     /** @param test {@code Class#method}, or only a class if that failed as a whole */
     private record Result(String outcome, String test, String detail) {
@@ -65,16 +71,18 @@ class KafkaGroupTestsIT {
     void nodesPassKafkasTestsOfGroups() throws Exception {
         Files.createDirectories(OUTPUT);
         Map<String, Future<List<Result>>> runs = new LinkedHashMap<>();
+        Map<String, Long> expectedPasses = new TreeMap<>();
         try (ExecutorService forks = Executors.newFixedThreadPool(Integer.getInteger("upstream.forks", 3))) {
-            for (String selection : lines("classes.txt")) {
-                if (CLASSES.matcher(classOf(selection)).find()) {
-                    runs.put(classOf(selection), forks.submit(() -> run(selection, classOf(selection))));
+            for (String[] line : lines("classes.txt")) {
+                String testClass = classOf(line[1]);
+                if (CLASSES.matcher(testClass).find()) {
+                    runs.put(testClass, forks.submit(() -> run(line[1], testClass)));
+                    expectedPasses.put(testClass.substring(testClass.lastIndexOf('.') + 1), Long.valueOf(line[0]));
                 }
             }
         }
-        List<String> known = lines("differences.txt").stream()
-                .map(line -> line.split(" ")[0])
-                .toList();
+        List<String[]> differences = lines("differences.txt");
+        List<String> known = differences.stream().map(line -> line[0]).toList();
         Map<String, String> outcomes = new HashMap<>();
         List<Result> unexplained = new ArrayList<>();
         for (Map.Entry<String, Future<List<Result>>> run : runs.entrySet()) {
@@ -92,6 +100,28 @@ class KafkaGroupTestsIT {
         assertThat(unexplained)
                 .as("failures that differences.txt does not explain; the logs are in %s", OUTPUT)
                 .isEmpty();
+        if (PINNED) {
+            assertSoftly(softly -> {
+                for (String[] line : differences) {
+                    if (expectedPasses.containsKey(classOf(line[0])) && !line[1].equals("varies:")) {
+                        softly.assertThat(outcomes.get(line[0]))
+                                .as("%s, which differences.txt lists", line[0])
+                                .isEqualTo(FAILED);
+                    }
+                }
+                outcomes.keySet().removeAll(known);
+                expectedPasses.forEach((testClass, expected) -> softly.assertThat(passes(testClass, outcomes))
+                        .as("the passes of %s, which classes.txt states", testClass)
+                        .isEqualTo(expected));
+            });
+        }
+    }
+
+    private static long passes(String testClass, Map<String, String> outcomes) {
+        return outcomes.entrySet().stream()
+                .filter(test -> classOf(test.getKey()).equals(testClass))
+                .filter(test -> test.getValue().equals(PASSED))
+                .count();
     }
 
     /** Many of Kafka's tests have limits of a few seconds, which they can miss while other classes start nodes. */
@@ -151,9 +181,11 @@ class KafkaGroupTestsIT {
         }
     }
 
-    private static List<String> lines(String resource) throws IOException {
+    /** Returns the words of each line. */
+    private static List<String[]> lines(String resource) throws IOException {
         return Files.readAllLines(Path.of("src", "test", "resources", resource)).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.strip().split(" "))
                 .toList();
     }
 }
