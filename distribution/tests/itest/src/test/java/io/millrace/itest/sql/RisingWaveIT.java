@@ -1,5 +1,6 @@
 package io.millrace.itest.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,9 +15,12 @@ import java.math.MathContext;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs RisingWave's streaming tests on a real node. It needs a download;
- * CONTRIBUTING.md has the command. {@code -Dslt.dir} is the directory of the files, and {@code -Dslt.files} a pattern
- * for their paths.
+ * Runs RisingWave's streaming tests on a real node. It needs a download; CONTRIBUTING.md has the command.
+ * {@code -Dslt.dir} is the directory {@code e2e_test/streaming} of the pinned commit. {@code -Dslt.files} is a pattern
+ * for the paths in it; such a selection only has to be free of wrong answers.
  *
  * <p>PostgreSQL runs every statement too, with plain views for materialized ones. Where RisingWave's expected result
  * differs from PostgreSQL's answer, PostgreSQL decides. A query is rejected if it fails, or if a table that it may read
@@ -40,6 +44,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Suite.COMPAT)
 class RisingWaveIT {
+
+    private static final String COMMIT = "448c6570b1b9d636736708340f61a85900c2b7d7";
+
+    /** The directories of {@code e2e_test} that hold the streaming tests and the files that they include. */
+    private static final List<String> DIRECTORIES = List.of("streaming", "nexmark", "over_window", "tpch");
+
+    private static final String DIGEST = "ab0b800b484e113ea220e61bb26d696e29d301d26a464abf0d97a232f85f8677";
+
+    private static final Map<String, Integer> EXPECTED =
+            Map.of("files", 128, "right", 659, "as PostgreSQL", 11, "rejected", 549, "rejected as bad rows", 4);
 
     /** Indexes, and the settings of RisingWave's planner and runtime, change no result. */
     private static final Pattern IGNORED = Pattern.compile(
@@ -58,6 +72,9 @@ class RisingWaveIT {
     void noAnswerIsWrong(@TempDir Path directory) throws Exception {
         assumeTrue(System.getProperty("slt.dir") != null, "its .slt files are not downloaded: set -Dslt.dir");
         Path root = Path.of(System.getProperty("slt.dir"));
+        assertThat(digest(root.toRealPath().getParent()))
+                .as("%s must be e2e_test/streaming of RisingWave's commit %s, unchanged", root, COMMIT)
+                .isEqualTo(DIGEST);
         int port = Millrace.freePort();
         try (Stream<Path> files = Files.walk(root);
                 EmbeddedPostgres server = EmbeddedPostgres.start(directory.resolve("postgres"));
@@ -78,6 +95,25 @@ class RisingWaveIT {
         }
         System.out.println("RisingWave's streaming tests: " + counts);
         assertThat(counts).containsKey("right").doesNotContainKey("wrong");
+        if (System.getProperty("slt.files") == null) {
+            assertThat(counts)
+                    .as("the counts, which docs/benchmarks.md also states")
+                    .isEqualTo(EXPECTED);
+        }
+    }
+
+    private static String digest(Path tests) throws IOException, GeneralSecurityException {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        try (Stream<Path> files = Files.walk(tests)) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                Path name = tests.relativize(file);
+                if (DIRECTORIES.stream().anyMatch(name::startsWith)) {
+                    digest.update((name + "\n").getBytes(UTF_8));
+                    digest.update(Files.readAllBytes(file));
+                }
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     private void count(String outcome) {
