@@ -50,10 +50,11 @@ public final class EnvironmentSettings {
     }
 
     /**
-     * Applies the variables. An empty one counts as unset, because templates leave optional variables empty.
+     * Applies the variables. An empty one counts as unset, because templates leave optional variables empty. An
+     * unknown one only causes a warning, because it may be meant for a connector or another program.
      *
      * @param declared the names of all declared settings
-     * @throws StartFailure with a line for each variable that is unknown or invalid
+     * @throws StartFailure with a line for each variable that names a setting and cannot be applied
      */
     static void apply(Map<String, String> environment, Set<String> declared, Configuration configuration)
             throws StartFailure {
@@ -80,9 +81,9 @@ public final class EnvironmentSettings {
             String source = "environment variable " + name;
             try {
                 if (!configuration.recognizes(key)) {
-                    problems.add(source + " is not a setting; the closest one is "
-                            + NearestName.of(plain, keys.keySet())
-                            + ". Variables for other purposes must not start with " + PREFIX);
+                    // Without the value, which may be a secret.
+                    configuration.warn(source + " is not a setting and is ignored; the closest setting is "
+                            + NearestName.of(plain, keys.keySet()));
                 } else if (isFile && variables.containsKey(plain)) {
                     problems.add(source + " conflicts with " + plain + "; set only one of them");
                 } else {

@@ -2,6 +2,7 @@ package io.millrace.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,13 +11,15 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvironmentSettingsTest {
 
     @TempDir
     private Path directory;
 
-    private static Map<String, String> settings(Map<String, String> environment) throws StartFailure {
+    private static Configuration configuration(Map<String, String> environment) throws StartFailure {
         Map<String, ConfigKey> declared = new HashMap<>();
         Map.of(
                         "log.retention.ms", "long | 1 | retention",
@@ -26,6 +29,11 @@ class EnvironmentSettingsTest {
                 .forEach((name, declaration) -> declared.put(name, ConfigKey.parse(name, declaration)));
         Configuration configuration = new Configuration(declared);
         EnvironmentSettings.apply(environment, declared.keySet(), configuration);
+        return configuration;
+    }
+
+    private static Map<String, String> settings(Map<String, String> environment) throws StartFailure {
+        Configuration configuration = configuration(environment);
         Map<String, String> given = new HashMap<>(configuration.values());
         given.keySet().retainAll(configuration.given());
         return given;
@@ -59,18 +67,27 @@ class EnvironmentSettingsTest {
     }
 
     @Test
-    void everyUnknownOrInvalidVariableIsNamed() {
-        assertThatThrownBy(() -> settings(Map.of(
-                        "MILLRACE_LOG_RETENSION_MS",
-                        "1",
-                        "MILLRACE_LOG_RETENTION_MS",
-                        "soon",
-                        "MILLRACE_PORT",
-                        "9092")))
-                .hasMessageContainingAll(
-                        "MILLRACE_LOG_RETENSION_MS is not a setting; the closest one is MILLRACE_LOG_RETENTION_MS",
-                        "MILLRACE_LOG_RETENTION_MS: log.retention.ms=soon",
-                        "MILLRACE_PORT is not a setting");
+    void anInvalidValueOfASettingIsRejectedByName() {
+        assertThatThrownBy(() -> settings(Map.of("MILLRACE_LOG_RETENTION_MS", "soon")))
+                .hasMessageContaining("MILLRACE_LOG_RETENTION_MS: log.retention.ms=soon");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DB_PASSWORD", "DB_PASSWORD_FILE", "VERSION", "PORT", "FILE", "", "_"})
+    void anUnknownVariableIsNamedInAWarningWithoutItsValue(String suffix) throws StartFailure {
+        Configuration configuration = configuration(Map.of("MILLRACE_" + suffix, "hunter2"));
+        assertThat(configuration.given()).isEmpty();
+        assertThat(configuration.warnings())
+                .singleElement(STRING)
+                .contains("MILLRACE_" + suffix + " is not a setting and is ignored")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void theWarningAboutAMisspelledVariableNamesTheClosestSetting() throws StartFailure {
+        assertThat(configuration(Map.of("MILLRACE_LOG_RETENSION_MS", "1")).warnings())
+                .singleElement(STRING)
+                .endsWith("the closest setting is MILLRACE_LOG_RETENTION_MS");
     }
 
     @Test
@@ -85,5 +102,6 @@ class EnvironmentSettingsTest {
             environment.put(service + "_PORT_9092_TCP_ADDR", "192.0.2.1");
         }
         assertThat(settings(environment)).isEqualTo(Map.of("log.retention.ms", "5"));
+        assertThat(configuration(environment).warnings()).isEmpty();
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.itest.support.DiaryConnectors;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SecuredNode;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.InputStream;
@@ -106,6 +107,23 @@ class SettingsIT {
                     .contains(
                             "min.insync.replicas=2 has no effect",
                             "listener.name.plaintext.max.connections has no effect");
+        }
+    }
+
+    @Test
+    void aNodeStartsWithVariablesThatAreNotSettingsAndNamesThem() throws Exception {
+        Map<String, String> environment = Map.of(
+                "MILLRACE_DB_PASSWORD", "hunter2",
+                "MILLRACE_ADMIN_PASSWORD", "hunter2",
+                "MILLRACE_VERSION", "1.0",
+                "MILLRACE_SERVICE_HOST", "127.0.0.1",
+                "MILLRACE_PORT", "tcp://127.0.0.1:9092");
+        try (SecuredNode node = SecuredNode.start(directory, environment)) {
+            for (String log : List.of("console.log", "millrace.log")) {
+                assertThat(Files.readString(node.file("data/logs/" + log)))
+                        .contains("MILLRACE_DB_PASSWORD is not a setting", "MILLRACE_VERSION is not a setting")
+                        .doesNotContain("hunter2", "MILLRACE_PORT", "MILLRACE_SERVICE_HOST");
+            }
         }
     }
 
