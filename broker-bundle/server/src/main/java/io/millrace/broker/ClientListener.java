@@ -204,12 +204,7 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
 
     /** Whether clients must authenticate, with SASL or with a certificate. */
     boolean isAuthenticated(BrokerConfig config) {
-        return usesSasl() || protocol == SecurityProtocol.SSL && "required".equals(clientAuth(config));
-    }
-
-    /** As in Kafka (KIP-684), a SASL listener requests client certificates only if its own setting says so. */
-    String clientAuth(BrokerConfig config) {
-        return usesSasl() ? config.values().getOrDefault(key(CLIENT_AUTH), "none") : setting(config, CLIENT_AUTH);
+        return usesSasl() || protocol == SecurityProtocol.SSL && "required".equals(setting(config, CLIENT_AUTH));
     }
 
     /** Returns the name of the per-listener override of a setting. */

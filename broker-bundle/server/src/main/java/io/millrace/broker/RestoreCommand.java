@@ -50,7 +50,7 @@ public record RestoreCommand(
                 DataFolder.open(data, OptionalInt.empty(), () -> new DataFolder.Identity(clusterId, nodeId, false))) {
             Files.createFile(Formation.restoredMarker(data));
             if (secured) {
-                Files.createFile(SecuredMarker.file(data));
+                SecuredMarker.write(data);
             }
             RestoredLogs.register(LogDirRegistry.open(clusterId, nodeId, directory.logDirRegistry()), logDirs);
             ClusterMetadata.createJournal(directory.metadataJournal(), records);

@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.log.file.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,20 +25,37 @@ final class SecuredMarker {
 
     private SecuredMarker() {}
 
-    /** @param data the broker's data directory */
-    static Path file(Path data) {
-        return data.resolve(FILE);
+    /**
+     * Creates the marker atomically and with content, because an empty one has a meaning.
+     *
+     * @param data the broker's data directory
+     */
+    static void write(Path data) throws IOException {
+        Files.createDirectories(data);
+        DurableFile.replace(data.resolve(FILE), "version=1\n");
+    }
+
+    /** Only the release that exempted SASL listeners from plain {@code ssl.client.auth} left an empty marker. */
+    static boolean exemptsSaslListeners(Path data) {
+        try {
+            return Files.size(data.resolve(FILE)) == 0;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /**
      * @param isSecured whether the node is about to start with authentication or ACLs
-     * @throws IllegalStateException if it is not, the directory was secured, and {@link #OVERRIDE} is not set
+     * @param keepsExemption whether a listener depends on {@link #exemptsSaslListeners}; if none does, it ends for good
+     * @throws IllegalStateException if only the directory is secured, and {@link #OVERRIDE} is not set
      */
-    static void reconcile(BrokerConfig config, boolean isSecured) {
+    static void reconcile(BrokerConfig config, boolean isSecured, boolean keepsExemption) {
         Path data = config.data().toAbsolutePath();
-        Path marker = file(data);
+        Path marker = data.resolve(FILE);
         if (isSecured) {
-            create(marker);
+            if (!Files.exists(marker) || !keepsExemption && exemptsSaslListeners(data)) {
+                create(marker);
+            }
             return;
         }
         if (Stream.of(marker, data.resolveSibling(REST_SECRET), data.resolveSibling(FIRST_USERS))
@@ -66,10 +84,7 @@ final class SecuredMarker {
 
     private static void create(Path marker) {
         try {
-            if (!Files.exists(marker)) {
-                Files.createDirectories(marker.getParent());
-                Files.createFile(marker);
-            }
+            write(marker.getParent());
         } catch (IOException e) {
             // A node on a full disk still starts and serves what it has.
             LOG.warn("cannot create {}, which prevents a later start without authentication: {}", marker, e.toString());

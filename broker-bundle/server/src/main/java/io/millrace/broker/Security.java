@@ -38,8 +38,6 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sets up TLS, authentication and authorization from the configuration. ACLs are enforced as soon as any listener
@@ -47,7 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Security {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final String AUDIT_TOPIC = "audit.log.topic";
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String OAUTH_PREFIX = "sasl.oauthbearer.";
@@ -104,7 +101,8 @@ final class Security {
                         .filter(setting -> setting.getKey().startsWith(OAUTH_PREFIX))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
                 : null;
-        SecuredMarker.reconcile(config, isSecured);
+        SecuredMarker.reconcile(
+                config, isSecured, listeners.stream().anyMatch(listener -> ClientAuth.isAmbiguous(config, listener)));
     }
 
     private static boolean usesAcls(BrokerConfig config, List<ClientListener> listeners) {
@@ -136,16 +134,7 @@ final class Security {
 
     private TlsServer createTlsServer(ClientListener listener) {
         Map<String, String> settings = new HashMap<>(tlsSettings(key -> listener.setting(config, key)));
-        settings.put(ClientListener.CLIENT_AUTH, listener.clientAuth(config));
-        if (!listener.clientAuth(config).equals(listener.setting(config, ClientListener.CLIENT_AUTH))) {
-            LOG.warn(
-                    "{}={} does not apply to listener {}, whose clients authenticate with SASL; to also request a"
-                            + " client certificate, set {}",
-                    ClientListener.CLIENT_AUTH,
-                    config.get(ClientListener.CLIENT_AUTH),
-                    listener,
-                    listener.key(ClientListener.CLIENT_AUTH));
-        }
+        settings.put(ClientListener.CLIENT_AUTH, ClientAuth.of(config, listener));
         try {
             return new TlsServer(new TlsFiles(settings), settings.get("ssl.principal.mapping.rules"));
         } catch (IllegalStateException e) {

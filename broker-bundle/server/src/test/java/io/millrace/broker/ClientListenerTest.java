@@ -68,12 +68,15 @@ class ClientListenerTest {
             delimiter = '>',
             value = {
                 "listen.protocol=SSL ssl.client.auth=required > required",
-                "listen.protocol=SASL_SSL ssl.client.auth=required > none",
+                "listen.protocol=SASL_SSL > none",
+                "listen.protocol=SASL_SSL ssl.client.auth=required > required",
+                "listen.protocol=SASL_SSL ssl.client.auth=requested > requested",
+                "listen.protocol=SASL_SSL ssl.client.auth=required listener.name.sasl_ssl.ssl.client.auth=none > none",
                 "listen.protocol=SASL_SSL listener.name.sasl_ssl.ssl.client.auth=required > required"
             })
-    void aSaslListenerRequestsCertificatesOnlyWithAPerListenerSetting(String settings, String expected) {
+    void aListenerRequestsCertificatesByItsOwnSettingOrElseByTheNodes(String settings, String expected) {
         BrokerConfig config = config(settings);
-        assertThat(ClientListener.all(config).getFirst().clientAuth(config)).isEqualTo(expected);
+        assertThat(ClientAuth.of(config, ClientListener.all(config).getFirst())).isEqualTo(expected);
     }
 
     @ParameterizedTest

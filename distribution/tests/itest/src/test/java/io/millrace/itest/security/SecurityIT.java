@@ -7,6 +7,7 @@ import io.millrace.itest.support.Browser;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SecuredNode;
 import io.millrace.testing.Suite;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -143,6 +144,53 @@ class SecurityIT {
         } finally {
             // It may have been killed.
             Millrace.command(TIMEOUT, "stop", "--data", data.toString());
+        }
+    }
+
+    @Test
+    void plainClientAuthRequiresCertificatesOfSaslClientsAndTheNodesStillWork() throws Exception {
+        data = directory.resolve("data");
+        etc = directory.resolve("etc");
+        String joined = directory.resolve("joined").toString();
+        run(0, "secure", "--data", data.toString(), "--etc", etc.toString());
+        Files.writeString(
+                etc.resolve("millrace.properties"),
+                "ssl.client.auth=required\nssl.ca=tls/ca.crt\n",
+                StandardOpenOption.APPEND);
+        try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
+            assertThat(Files.readString(node.file("data/logs/console.log")))
+                    .contains("ssl.client.auth=required also applies to listener SASL_SSL");
+            node.succeed("GET", "/topics", "");
+            run(0, "connector", "list", "--data", data.toString());
+            run(1, "topic", "list", "--data", data.toString());
+            assertThat(Files.readString(node.file("data/logs/millrace.log"))).contains("the client has no certificate");
+
+            Path keyStore = Files.writeString(
+                    directory.resolve("client.pem"),
+                    Files.readString(etc.resolve("tls/node.key")) + Files.readString(etc.resolve("tls/node.crt")));
+            Files.writeString(
+                    etc.resolve("tls/admin.properties"),
+                    "ssl.keystore.type=PEM\nssl.keystore.location=" + keyStore + "\n",
+                    StandardOpenOption.APPEND);
+            run(0, "topic", "list", "--data", data.toString());
+
+            run(
+                    0,
+                    "start",
+                    "--background",
+                    "--data",
+                    joined,
+                    "--etc",
+                    etc.toString(),
+                    "--listen",
+                    "127.0.0.1:" + kafka,
+                    "--http",
+                    "127.0.0.1:" + http,
+                    "--join",
+                    node.kafkaAddress());
+            node.await("two nodes", () -> node.succeed("GET", "/brokers", "").contains(","));
+        } finally {
+            Millrace.command(TIMEOUT, "stop", "--data", joined);
         }
     }
 

@@ -47,7 +47,8 @@ public final class SecuredNode implements AutoCloseable {
     }
 
     /** @param directory the parent of {@code etc} and {@code data}, which are created if necessary */
-    public static SecuredNode start(Path directory, Map<String, String> environment, String... options) throws Exception {
+    public static SecuredNode start(Path directory, Map<String, String> environment, String... options)
+            throws Exception {
         SecuredNode node = new SecuredNode(directory);
         try {
             node.launch(environment, options);
@@ -112,6 +113,10 @@ public final class SecuredNode implements AutoCloseable {
 
     public Path file(String relative) {
         return directory.resolve(relative);
+    }
+
+    public String kafkaAddress() {
+        return "127.0.0.1:" + kafkaPort;
     }
 
     public Admin admin() {
