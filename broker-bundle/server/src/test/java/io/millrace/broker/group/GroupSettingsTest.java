@@ -129,8 +129,11 @@ class GroupSettingsTest {
                 "group.share.session.timeout.ms=61000",
                 "group.streams.num.standby.replicas=3"
             })
-    void aNodeSettingThatCannotBeHonouredIsRejectedByName(String setting) {
-        assertThatThrownBy(() -> new SteppedShard(setting)).hasMessageContaining(setting.split("=")[0]);
+    void groupsFormDespiteANodeSettingThatCannotBeHonoured(String setting) {
+        for (String type : List.of("consumer", "share", "streams")) {
+            assertThat(new SteppedShard(setting).heartbeat(type, "a", 0).intervalMs())
+                    .isEqualTo(1000);
+        }
     }
 
     @ParameterizedTest

@@ -2,19 +2,17 @@ package io.millrace.broker.config;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 
-/** The node's settings for the membership of consumer, share and streams groups, and the rules between them. */
+/** The node's settings for the membership of consumer, share and streams groups. */
 public final class GroupNodeKeys {
 
-    private static final List<String> TYPES = List.of("consumer", "share", "streams");
-    private static final List<String> INTERVALS =
+    static final List<String> TYPES = List.of("consumer", "share", "streams");
+    static final List<String> INTERVALS =
             List.of("heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms");
-    private static final String PROTOCOLS = "group.coordinator.rebalance.protocols";
+    static final String PROTOCOLS = "group.coordinator.rebalance.protocols";
     private static final int MAX_SHARE_GROUP_SIZE = 1000;
     private static final Map<String, Allowed> ALLOWED = allowedValues();
 
@@ -64,50 +62,5 @@ public final class GroupNodeKeys {
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
                 .toList();
-    }
-
-    /**
-     * Checks at the start what Kafka's coordinator would reject only when the first group needs it.
-     *
-     * @throws InvalidConfigurationException naming the settings that do not fit
-     */
-    static void checkTogether(NodeSettings node) {
-        for (String type : TYPES) {
-            String prefix = "group." + type + ".";
-            for (String interval : INTERVALS) {
-                requireOrder(node, prefix + "min." + interval, prefix + interval, false);
-                requireOrder(node, prefix + interval, prefix + "max." + interval, false);
-            }
-            requireOrder(node, prefix + "heartbeat.interval.ms", prefix + "session.timeout.ms", true);
-        }
-        requireOrder(node, "group.streams.num.standby.replicas", "group.streams.max.standby.replicas", false);
-        require(
-                node,
-                "group.consumer.assignors",
-                !list(node, "group.consumer.assignors").isEmpty(),
-                "must name an assignor");
-        require(node, PROTOCOLS, list(node, PROTOCOLS).contains("classic"), "must contain classic");
-        String policy = "group.consumer.migration.policy";
-        require(
-                node,
-                policy,
-                List.of("bidirectional", "upgrade", "downgrade", "disabled")
-                        .contains(node.value(policy).toLowerCase(Locale.ROOT)),
-                "must be bidirectional, upgrade, downgrade or disabled");
-    }
-
-    private static void requireOrder(NodeSettings node, String lower, String upper, boolean strict) {
-        long difference = node.number(upper) - node.number(lower);
-        require(
-                node,
-                lower,
-                strict ? difference > 0 : difference >= 0,
-                (strict ? "must be less than " : "must not exceed ") + upper + "=" + node.value(upper));
-    }
-
-    private static void require(NodeSettings node, String key, boolean condition, String rule) {
-        if (!condition) {
-            throw new InvalidConfigurationException(key + "=" + node.value(key) + " " + rule);
-        }
     }
 }

@@ -41,7 +41,7 @@ public final class NodeSettings {
      */
     public static NodeSettings of(Map<String, String> set) {
         Map<String, String> checked = new HashMap<>();
-        set.forEach((name, value) -> {
+        GroupSettingsFilter.usable(set, LOG::warn).forEach((name, value) -> {
             // Nothing given is nothing set, where nothing is no value.
             if (BrokerKeys.exists(name) && !(value.isBlank() && BrokerKeys.get(name).defaultValue() == null)) {
                 try {
@@ -56,11 +56,6 @@ public final class NodeSettings {
             TopicKeys.checkTogether(settings.topicDefaults);
         } catch (InvalidConfigurationException refused) {
             throw new IllegalStateException("topic defaults: " + refused.getMessage());
-        }
-        try {
-            GroupNodeKeys.checkTogether(settings);
-        } catch (InvalidConfigurationException refused) {
-            throw new IllegalStateException(refused.getMessage() + "; correct it in millrace.properties");
         }
         if (checked.containsKey(MIN_ISR)) {
             LOG.warn("{}={} has no effect in a node's configuration file, because all nodes must agree on it; set it on topics, or for the cluster with:"

@@ -99,6 +99,12 @@ class SettingsIT {
                 "--set",
                 "min.insync.replicas=2",
                 "--set",
+                "group.consumer.min.heartbeat.interval.ms=5000",
+                "--set",
+                "group.share.enable=true",
+                "--set",
+                "group.share.persister.class.name=org.apache.kafka.server.share.persister.DefaultStatePersister",
+                "--set",
                 "listen.protocol=SASL_PLAINTEXT",
                 "--set",
                 "listener.name.plaintext.max.connections=5")) {
@@ -106,6 +112,8 @@ class SettingsIT {
             assertThat(node.output())
                     .contains(
                             "min.insync.replicas=2 has no effect",
+                            "group.consumer.min.heartbeat.interval.ms=5000 is ignored",
+                            "group.share.enable, group.share.persister.class.name",
                             "listener.name.plaintext.max.connections has no effect");
         }
     }
