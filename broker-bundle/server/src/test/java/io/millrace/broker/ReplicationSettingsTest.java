@@ -1,7 +1,6 @@
 package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.testing.Suite;
@@ -91,8 +90,10 @@ class ReplicationSettingsTest {
         await(() -> partition("orders").isr().size() == 1);
         assertThat(isAcknowledged("orders")).isTrue();
 
-        assertThatThrownBy(() -> set(ConfigResource.Type.BROKER, "1", key, "2"))
-                .hasMessageContaining("cannot be set for one node");
+        set(ConfigResource.Type.BROKER, "1", key, "2");
+        assertThat(isAcknowledged("orders"))
+                .as("a value for one node has no effect")
+                .isTrue();
         set(ConfigResource.Type.BROKER, "", key, "2");
         await(() -> !isAcknowledged("orders"));
         set(ConfigResource.Type.TOPIC, "orders", key, "1");

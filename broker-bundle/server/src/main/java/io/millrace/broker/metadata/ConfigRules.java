@@ -11,10 +11,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What may be set on resources that are no topics. */
 final class ConfigRules {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigRules.class);
     private static final int LONGEST_NAME = 8192;
 
     private ConfigRules() {
@@ -70,8 +73,8 @@ final class ConfigRules {
     private static void checkLevel(ConfigResource nodes, Map<String, String> before, Map<String, String> config) {
         String minIsr = config.get(Replication.MIN_ISR);
         if (!nodes.isDefault() && minIsr != null && !minIsr.equals(before.get(Replication.MIN_ISR))) {
-            throw new InvalidConfigurationException(Replication.MIN_ISR + " cannot be set for one node, because all must agree on it;"
-                    + " use --entity-default, or set it on topics");
+            LOG.warn("{}={} has no effect on node {} alone, because all nodes must agree on it; use --entity-default, or set it on topics",
+                    Replication.MIN_ISR, minIsr, nodes.name());
         }
         if (nodes.isDefault()) {
             config.keySet().stream().filter(BrokerKeys::isOfOneNode).findFirst().ifPresent(name -> {
