@@ -4,9 +4,17 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.console.route.Routes;
 import io.millrace.console.route.Routes.Handler;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/** The proxy's routes. Each rejects undeclared query parameters, and a body that it does not read. */
+/**
+ * The proxy's routes. Each rejects a body that it does not read. An undeclared query parameter is rejected, because it
+ * may be meant to limit a change; a GET only names it in a {@code Warning} header.
+ */
 final class ProxyRoutes {
 
     private final Routes routes = new Routes();
@@ -27,7 +35,7 @@ final class ProxyRoutes {
     void withBody(String method, String path, Handler handler, String... parameters) {
         routes.on(method, path, (call, variables) -> {
             checkParameters(call, List.of(parameters));
-            return handler.handle(call, variables);
+            return withWarning(handler.handle(call, variables), call, List.of(parameters));
         });
     }
 
@@ -37,16 +45,30 @@ final class ProxyRoutes {
 
     private static void checkParameters(HttpCall call, List<String> known) {
         call.query().forEach((name, values) -> {
-            if (!known.contains(name)) {
+            if (!known.contains(name) && !call.method().equals("GET")) {
                 throw new ProxyError(
                         ProxyError.BAD_REQUEST,
                         "Unrecognized query parameter " + Fields.quoted(name) + "; this request takes "
                                 + (known.isEmpty() ? "none" : String.join(", ", known)));
             }
-            if (values.size() > 1) {
+            if (known.contains(name) && values.size() > 1) {
                 throw new ProxyError(ProxyError.BAD_REQUEST, "the query parameter " + name + " occurs twice");
             }
         });
+    }
+
+    private static HttpAnswer withWarning(HttpAnswer response, HttpCall call, List<String> known) {
+        String ignored = call.query().keySet().stream()
+                .filter(name -> !known.contains(name))
+                .sorted()
+                .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(", "));
+        if (ignored.isEmpty()) {
+            return response;
+        }
+        Map<String, String> headers = new HashMap<>(response.headers());
+        headers.put("Warning", "299 - " + Fields.quoted("ignored query parameters: " + ignored));
+        return new HttpAnswer(response.status(), headers, response.body());
     }
 
     /** Parses a boolean query parameter, which defaults to false. */
