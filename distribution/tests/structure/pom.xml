@@ -6,6 +6,11 @@
   <artifactId>millrace-structure</artifactId>
   <name>Millrace structure: tests that bundles, packages and docs match docs/architecture.md</name>
   <dependencies>
+    <!-- First, because several bundles have a config-keys.properties, and BrokerKeys reads the first on the class path. -->
+    <dependency>
+      <groupId>io.millrace</groupId><artifactId>millrace-broker-storage</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version><scope>test</scope></dependency>
     <!-- These are only inspected, so their runtime dependencies are excluded. -->
     <dependency>
@@ -21,10 +26,6 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId><artifactId>millrace-console</artifactId><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId><artifactId>millrace-broker-storage</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>

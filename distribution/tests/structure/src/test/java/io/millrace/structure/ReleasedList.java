@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -22,6 +24,11 @@ record ReleasedList(Path file, boolean appending) {
     /** Returns the list {@code src/test/resources/released-KIND.txt}. {@code -Dreleased.append} enables appending. */
     static ReleasedList of(String kind) {
         return new ReleasedList(Path.of("src/test/resources/released-" + kind + ".txt"), Boolean.getBoolean(APPEND));
+    }
+
+    /** Returns the lines for an item and for its default, which is null if there is none. */
+    static List<String> withDefault(String item, Object value) {
+        return List.of(item, item + " default=" + Objects.toString(value, "").replace("\n", "\\n"));
     }
 
     SortedSet<String> lines() {
