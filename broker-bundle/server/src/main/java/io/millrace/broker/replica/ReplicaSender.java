@@ -1,6 +1,7 @@
 package io.millrace.broker.replica;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.ReplicaReads;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -279,7 +281,7 @@ final class ReplicaSender {
                 continue;
             }
             try {
-                Records records = records(leader.log(), position);
+                Records records = records(entry.getKey(), leader.log(), position);
                 EpochEnd diverging = diverging(leader.log(), position);
                 FetchResult result = leader.fetchResult(diverging);
                 boolean hasRecords = diverging == null && records.sizeInBytes() > 0;
@@ -346,10 +348,16 @@ final class ReplicaSender {
         cursors.computeIfPresent(partition, (_, cursor) -> cursor.afterSending(result));
     }
 
-    private static Records records(PartitionLog log, FetchPosition position) {
+    private Records records(PartitionId partition, PartitionLog log, FetchPosition position) {
         long end = log.endOffset();
-        return position.offset() < log.startOffset() || position.offset() >= end
-                ? MemoryRecords.EMPTY
+        if (position.offset() < log.startOffset() || position.offset() >= end) {
+            return MemoryRecords.EMPTY;
+        }
+        // Other logs are spared the extra read until a follower rejects one: they may have been compacted once.
+        boolean mayHavePlaceholders =
+                log.config().compacted() || Objects.equals(sentFrom.get(partition), position.offset());
+        return mayHavePlaceholders
+                ? ReplicaReads.skippingPlaceholders(log, position.offset(), MAX_PARTITION_BYTES, end)
                 : log.read(position.offset(), MAX_PARTITION_BYTES, end, true);
     }
 

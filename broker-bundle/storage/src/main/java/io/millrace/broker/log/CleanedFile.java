@@ -6,12 +6,9 @@ import io.millrace.broker.log.clean.CleanableSegment;
 import io.millrace.broker.log.clean.CleanedSegment;
 import io.millrace.broker.log.clean.LogChanged;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -23,9 +20,6 @@ final class CleanedFile implements CleanedSegment {
 
     private static final Logger LOG = LoggerFactory.getLogger(CleanedFile.class);
 
-    /** Before all times of records that anybody looks for. */
-    private static final long LONG_AGO = 0;
-
     private final SegmentedLog log;
     private final long baseOffset;
     private final int indexIntervalBytes;
@@ -36,7 +30,6 @@ final class CleanedFile implements CleanedSegment {
     private long maxTimestamp = -1;
     private int offsetOfMaxTimestamp;
     private int bytesSinceEntry;
-    private long nextOffset;
     private boolean ended;
 
     private CleanedFile(SegmentedLog log, long baseOffset, SegmentSwap swap, FileRecords file) {
@@ -45,7 +38,6 @@ final class CleanedFile implements CleanedSegment {
         this.indexIntervalBytes = log.limits().indexIntervalBytes();
         this.swap = swap;
         this.file = file;
-        this.nextOffset = baseOffset;
     }
 
     static CleanedFile create(SegmentedLog log, long baseOffset) throws IOException {
@@ -77,7 +69,6 @@ final class CleanedFile implements CleanedSegment {
             }
             position += batch.sizeInBytes();
             bytesSinceEntry += batch.sizeInBytes();
-            nextOffset = batch.nextOffset();
         }
     }
 
@@ -89,12 +80,8 @@ final class CleanedFile implements CleanedSegment {
     @Override
     public void replace(List<? extends CleanableSegment> cleaned) throws IOException {
         List<Segment> old = cleaned.stream().map(each -> ((CompactedLog.Source) each).segment()).toList();
-        Segment next = log.files().segments().after(old.getLast());
-        if (next == null) {
+        if (log.files().segments().after(old.getLast()) == null) {
             throw new LogChanged(log.topicPartition() + ": the log was truncated during compaction");
-        }
-        if (nextOffset < next.baseOffset()) {
-            append(nothing(nextOffset, next.baseOffset()));
         }
         // The bulk of it goes to disk before anybody is kept waiting.
         file.flush();
@@ -120,19 +107,6 @@ final class CleanedFile implements CleanedSegment {
         ended = true;
         file.close();
         log.deleteLater(() -> delete(log, old));
-    }
-
-    /**
-     * A batch without records, for the end of a segment of which nothing is left there. The next start after a crash takes an end that is missing for lost, and
-     * would give back from the journal what was cleaned away; and a crash in between can be finished only by a file that says up to where it goes. Kafka takes
-     * an empty file for one that is as young as its modification, and looks for times in it and no further.
-     */
-    private MemoryRecords nothing(long from, long end) {
-        ByteBuffer header = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
-        DefaultRecordBatch.writeEmptyHeader(header, RecordBatch.CURRENT_MAGIC_VALUE, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH,
-                RecordBatch.NO_SEQUENCE, from, end - 1, log.epochAt(from), TimestampType.CREATE_TIME, LONG_AGO, false, false);
-        header.flip();
-        return MemoryRecords.readableRecords(header);
     }
 
     private void writeIndexes() throws IOException {

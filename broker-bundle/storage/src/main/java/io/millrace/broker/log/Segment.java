@@ -1,10 +1,12 @@
 package io.millrace.broker.log;
 
+import io.millrace.broker.log.format.PlaceholderBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -322,7 +324,7 @@ final class Segment {
 
     /** The greatest time of a record; if no record has one, of the file. */
     long newestTime() {
-        if (maxTimestamp() >= 0) {
+        if (maxTimestamp() >= 0 && !hasOnlyPlaceholderTime()) {
             return maxTimestamp();
         }
         try {
@@ -330,6 +332,11 @@ final class Segment {
         } catch (IOException e) {
             throw new KafkaStorageException(file + " cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    private boolean hasOnlyPlaceholderTime() {
+        return maxTimestamp() == PlaceholderBatch.TIMESTAMP && StreamSupport.stream(batchesFrom(0).spliterator(), false)
+                .allMatch(batch -> batch.maxTimestamp() < 0 || PlaceholderBatch.is(batch));
     }
 
     /** How long the segment has been written to: by the records' own time if they have one. */

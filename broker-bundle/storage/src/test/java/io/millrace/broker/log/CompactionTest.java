@@ -229,7 +229,7 @@ class CompactionTest {
     }
 
     @Test
-    void aSegmentOfWhichNothingIsLeftSaysUpToWhereItGoesAndThatItIsOld() throws Exception {
+    void aSegmentOfWhichNothingIsLeftKeepsTheHeaderOfItsLastBatch() throws Exception {
         try (CompactedStore node = open()) {
             PartitionLog log = node.table();
             node.write(log, 100, _ -> "key");
@@ -237,10 +237,10 @@ class CompactionTest {
             Segment first = ((SegmentedLog) log).files().segments().first();
             RecordBatch left = log.read(0, 1_000, log.endOffset(), true).batches().iterator().next();
             assertThat(left.countOrNull()).isZero();
-            assertThat(left.baseOffset()).isZero();
+            assertThat(left.baseOffset()).isEqualTo(left.lastOffset());
             assertThat(left.nextOffset()).isEqualTo(((SegmentedLog) log).files().segments().after(first).baseOffset());
             assertThat(left.isValid()).isTrue();
-            assertThat(first.maxTimestamp()).isZero();
+            assertThat(first.maxTimestamp()).isEqualTo(clock.millis());
             assertThat(Files.size(first.path(".timeindex"))).isPositive();
             for (long time : new long[] {0, 1, clock.millis()}) {
                 assertThat(log.offsetForTimestamp(time, log.endOffset())).get().satisfies(found -> assertThat(found.offset).isPositive());

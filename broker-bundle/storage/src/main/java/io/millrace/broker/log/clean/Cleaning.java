@@ -135,11 +135,13 @@ final class Cleaning {
         CleanedSegment cleaned = log.begin(group.getFirst().baseOffset());
         try {
             long size = 0;
+            long bytesLeft = group.stream().mapToLong(CleanableSegment::bytes).sum();
             for (int i = 0; i < group.size(); i++) {
                 CleanableSegment segment = group.get(i);
                 transactions.expect(log.abortedTransactions(segment.baseOffset(), ends.get(i)));
                 RecordRetention retention = new RecordRetention(now, policy.deleteRetentionMs(), latest, transactions, log.lastRecordsOfProducers(), until,
-                        log.retainsTombstones());
+                        log.retainsTombstones(), bytesLeft);
+                bytesLeft -= segment.bytes();
                 size += clean(segment, cleaned, retention);
                 for (CleanableLog.AbortedTransaction aborted : transactions.takeKept()) {
                     cleaned.append(aborted);

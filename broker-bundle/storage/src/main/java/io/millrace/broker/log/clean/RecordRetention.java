@@ -18,17 +18,23 @@ final class RecordRetention extends RecordFilter {
     private final Map<Long, LastRecord> producers;
     private final long until;
     private final boolean retainsTombstones;
+    private long bytesLeftInGroup;
     private boolean batchGoes;
 
-    /** @param until where this cleaning ends: the batch before it stays, so that the log's end is found */
+    /**
+     * @param until where this cleaning ends: the batch before it stays, so that the log's end is found
+     * @param bytesLeftInGroup from the first batch to be checked to the end of the segments that become one. Their last batch stays, if need be empty:
+     *     recovery takes a missing end for lost and restores it from the journal, and it finishes an interrupted swap up to that batch
+     */
     RecordRetention(long now, long deleteRetentionMs, OffsetMap latest, CleanedTransactions transactions, Map<Long, LastRecord> producers, long until,
-            boolean retainsTombstones) {
+            boolean retainsTombstones, long bytesLeftInGroup) {
         super(now, deleteRetentionMs);
         this.latest = latest;
         this.transactions = transactions;
         this.producers = producers;
         this.until = until;
         this.retainsTombstones = retainsTombstones;
+        this.bytesLeftInGroup = bytesLeftInGroup;
     }
 
     @Override
@@ -37,7 +43,8 @@ final class RecordRetention extends RecordFilter {
         boolean needless = transactions.pass(batch);
         batchGoes = needless && (!batch.isControlBatch() || isOver(batch));
         BatchRetention retention;
-        if (isLastOfProducer(batch) || batch.nextOffset() == until) {
+        bytesLeftInGroup -= batch.sizeInBytes();
+        if (isLastOfProducer(batch) || batch.nextOffset() == until || bytesLeftInGroup == 0) {
             retention = BatchRetention.RETAIN_EMPTY;
         } else {
             retention = batchGoes ? BatchRetention.DELETE : BatchRetention.DELETE_EMPTY;
