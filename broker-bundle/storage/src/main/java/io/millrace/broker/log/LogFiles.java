@@ -4,7 +4,6 @@ import io.millrace.broker.log.clean.CleanableLog;
 import io.millrace.broker.log.file.ClosedLog;
 import io.millrace.broker.log.file.DurableFile;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -229,9 +228,12 @@ final class LogFiles {
         return old;
     }
 
-    /** Takes out segments that retention no longer wants; the caller deletes them after the delay. */
-    List<Segment> retire(LogLimits limits, long now) throws IOException {
-        List<Segment> gone = new ArrayList<>();
+    /**
+     * Takes out segments that retention no longer wants.
+     *
+     * @param gone empty; receives the segments, which the caller deletes after the delay even if this fails
+     */
+    void retire(LogLimits limits, long now, List<Segment> gone) throws IOException {
         locks.renaming().lock();
         locks.appending().lock();
         try {
@@ -259,7 +261,6 @@ final class LogFiles {
             locks.appending().unlock();
             locks.renaming().unlock();
         }
-        return gone;
     }
 
     /** Removes what was taken out, after the delay. A log that was cut since may have begun another segment of that name. */

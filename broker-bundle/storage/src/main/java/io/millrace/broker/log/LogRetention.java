@@ -2,6 +2,7 @@ package io.millrace.broker.log;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +34,17 @@ final class LogRetention {
     }
 
     private void apply(SegmentedLog log) throws IOException {
-        List<Segment> gone = log.files().retire(log.limits(), clock.millis());
-        log.producers().expire();
+        List<Segment> gone = new ArrayList<>();
+        try {
+            log.files().retire(log.limits(), clock.millis(), gone);
+        } finally {
+            // On a full disk, only this makes room for the write that failed.
+            deleteLater(log, gone);
+            log.producers().expire();
+        }
+    }
+
+    private static void deleteLater(SegmentedLog log, List<Segment> gone) {
         if (gone.isEmpty()) {
             return;
         }
