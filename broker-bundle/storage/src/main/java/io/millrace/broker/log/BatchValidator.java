@@ -116,7 +116,7 @@ final class BatchValidator {
         // Whoever looks for a time goes by the latest timestamp, so no record may be later.
         long latest = Math.min(limits.latest(now), batch.maxTimestamp());
         return scan.isFlawless(buffer.array(), from + HEADER, from + batch.sizeInBytes(), batch.countOrNull(), baseTimestamp, limits.earliest(now),
-                latest, limits.compacted());
+                latest, limits.compacted()) && scan.greatestTimestamp() == batch.maxTimestamp();
     }
 
     private static boolean isConverted(RecordBatch batch, LogLimits limits) {

@@ -59,9 +59,10 @@ final class LogReplay {
     }
 
     /** The batch is in the segment. */
-    void appended(Segment segment, RecordBatch batch) {
+    void appended(Segment segment, RecordBatch batch, long now) {
         if (batch.hasProducerId()) {
             note(segment, batch, true);
+            producers.appendedAt(batch.producerId(), now);
         }
     }
 

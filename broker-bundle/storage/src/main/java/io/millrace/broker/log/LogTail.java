@@ -111,7 +111,7 @@ final class LogTail {
         Segment active = activeFor(records.sizeInBytes(), next, maxTimestamp, limit, now);
         active.append(records, next, limit.indexIntervalBytes());
         for (RecordBatch batch : records.batches()) {
-            replay.appended(active, batch);
+            replay.appended(active, batch, now);
         }
         offsets.endAt(next);
     }

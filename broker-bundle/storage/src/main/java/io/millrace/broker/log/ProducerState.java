@@ -26,6 +26,8 @@ final class ProducerState {
     private short epoch;
     private int coordinatorEpoch = -1;
     private long lastTimestamp = -1;
+    /** The wall-clock time of the last append; -1 if there was none since the state was loaded. */
+    private long appendedAt = -1;
     private long transactionStart = NO_TRANSACTION;
     private long endedAt = -1;
     private final Deque<Batch> batches = new ArrayDeque<>(BATCHES_KEPT);
@@ -153,6 +155,15 @@ final class ProducerState {
 
     long lastTimestamp() {
         return lastTimestamp;
+    }
+
+    void appendedAt(long now) {
+        appendedAt = now;
+    }
+
+    /** When the producer was last active. A record's timestamp may be any time, so it counts only if nothing else is known. */
+    long lastActive() {
+        return appendedAt >= 0 ? appendedAt : lastTimestamp;
     }
 
     /** Offset of the open transaction's first record, or {@link #NO_TRANSACTION}. */

@@ -168,6 +168,11 @@ final class ProducerStates {
         return null;
     }
 
+    /** Call after {@link #appended}, unless the batch is replayed from the log. */
+    void appendedAt(long producerId, long now) {
+        producers.get(producerId).appendedAt(now);
+    }
+
     private static EndTransactionMarker markerOf(RecordBatch batch) {
         Record record = batch.iterator().next();
         return EndTransactionMarker.deserialize(record);
@@ -192,7 +197,7 @@ final class ProducerStates {
 
     /** Forgets producers that wrote nothing since {@code before}, unless their transaction is open. */
     void expire(long before) {
-        producers.values().removeIf(producer -> producer.lastTimestamp() < before && producer.transactionStart() == ProducerState.NO_TRANSACTION);
+        producers.values().removeIf(producer -> producer.lastActive() < before && producer.transactionStart() == ProducerState.NO_TRANSACTION);
         verifications.values().removeIf(verification -> verification.since() < before);
     }
 

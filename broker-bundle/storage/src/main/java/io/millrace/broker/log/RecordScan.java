@@ -21,6 +21,7 @@ final class RecordScan {
     private byte[] bytes;
     private int position;
     private int end;
+    private long greatestTimestamp;
 
     /**
      * @param bytes         which hold the uncompressed records
@@ -37,6 +38,7 @@ final class RecordScan {
         this.bytes = bytes;
         this.position = from;
         this.end = to;
+        this.greatestTimestamp = Long.MIN_VALUE;
         try {
             for (int index = 0; index < count; index++) {
                 int next = quick(bytes, position, to, index, baseTimestamp, earliest, latest, keyed);
@@ -52,13 +54,18 @@ final class RecordScan {
         }
     }
 
+    /** Of the records of the last batch, if that was flawless. */
+    long greatestTimestamp() {
+        return greatestTimestamp;
+    }
+
     /**
      * Looks at a record as most are: no number in it takes more than two bytes, and it has no headers. The lengths before key and value only ever lead
      * forward, so whoever comes out exactly at the record's end has read nothing behind it.
      *
      * @return where it ends if it is flawless; else {@link #UNDECIDED}
      */
-    private static int quick(byte[] bytes, int from, int to, int index, long baseTimestamp, long earliest, long latest, boolean keyed) {
+    private int quick(byte[] bytes, int from, int to, int index, long baseTimestamp, long earliest, long latest, boolean keyed) {
         if (to - from < HEAD) {
             return UNDECIDED;
         }
@@ -99,7 +106,11 @@ final class RecordScan {
         } else if (length != ABSENT) {
             return UNDECIDED;
         }
-        return at < to && bytes[at] == 0 && at + 1 == end ? end : UNDECIDED;
+        if (at >= to || bytes[at] != 0 || at + 1 != end) {
+            return UNDECIDED;
+        }
+        greatestTimestamp = Math.max(greatestTimestamp, timestamp);
+        return end;
     }
 
     /** Where the value's length is. */
@@ -135,6 +146,7 @@ final class RecordScan {
             return false;
         }
         end = all;
+        greatestTimestamp = Math.max(greatestTimestamp, timestamp);
         return position == next;
     }
 

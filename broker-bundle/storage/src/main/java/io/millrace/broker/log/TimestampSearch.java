@@ -1,6 +1,7 @@
 package io.millrace.broker.log;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.internal.FileRecords.TimestampAndOffset;
@@ -48,12 +49,17 @@ final class TimestampSearch {
 
     /** The first record of the greatest time. */
     Optional<TimestampAndOffset> greatest(long startOffset, long maxOffset) {
-        long greatest = greatest();
-        return greatest < 0 ? Optional.empty() : atOrAfter(greatest, startOffset, maxOffset);
-    }
-
-    private long greatest() {
-        return segments.unchanged(() -> segments.all().stream().max(Comparator.comparingLong(Segment::maxTimestamp)).orElseThrow().maxTimestamp());
+        return segments.unchanged(() -> {
+            List<Segment> newestFirst = segments.from(startOffset).stream().sorted(Comparator.comparingLong(Segment::maxTimestamp).reversed()).toList();
+            long indexed = newestFirst.getFirst().maxTimestamp();
+            if (indexed < 0) {
+                return Optional.empty();
+            }
+            return find(indexed, startOffset, maxOffset).or(() -> {
+                long greatest = GreatestTimestamp.of(newestFirst, startOffset, maxOffset);
+                return greatest < 0 ? Optional.empty() : find(greatest, startOffset, maxOffset);
+            });
+        });
     }
 
     private static Optional<Integer> epochOf(RecordBatch batch) {
