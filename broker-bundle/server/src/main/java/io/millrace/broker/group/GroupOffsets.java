@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** The committed offsets of a shard's groups, and those of transactions that are open. Changes go to the journal. */
@@ -84,31 +85,46 @@ final class GroupOffsets {
         }
     }
 
+    /** What a tombstone does, also when it is replayed: it removes the offsets of open transactions too, as compaction will. */
     private boolean drop(String group, TopicPartition partition) {
-        Map<TopicPartition, CommittedOffset> ofGroup = committed.get(group);
+        boolean was = drop(committed, group, partition);
+        for (Map<String, Map<TopicPartition, CommittedOffset>> ofTransaction : pending.values()) {
+            was |= drop(ofTransaction, group, partition);
+        }
+        return was;
+    }
+
+    private static boolean drop(Map<String, Map<TopicPartition, CommittedOffset>> byGroup, String group, TopicPartition partition) {
+        Map<TopicPartition, CommittedOffset> ofGroup = byGroup.get(group);
         boolean was = ofGroup != null && ofGroup.remove(partition) != null;
         if (was && ofGroup.isEmpty()) {
-            committed.remove(group);
+            byGroup.remove(group);
         }
         return was;
     }
 
     void groupDeleted(String group, Journal journal) {
-        for (TopicPartition partition : List.copyOf(of(group).keySet())) {
+        for (TopicPartition partition : partitions(group)) {
             remove(group, partition, journal);
         }
-        pending.values().forEach(byGroup -> byGroup.remove(group));
     }
 
     void topicDeleted(String topic, Journal journal) {
-        for (String group : List.copyOf(committed.keySet())) {
-            for (TopicPartition partition : List.copyOf(of(group).keySet())) {
+        for (String group : committedAndPending().flatMap(byGroup -> byGroup.keySet().stream()).distinct().toList()) {
+            for (TopicPartition partition : partitions(group)) {
                 if (partition.topic().equals(topic)) {
                     remove(group, partition, journal);
                 }
             }
         }
-        pending.values().forEach(byGroup -> byGroup.values().forEach(ofGroup -> ofGroup.keySet().removeIf(partition -> partition.topic().equals(topic))));
+    }
+
+    private List<TopicPartition> partitions(String group) {
+        return committedAndPending().flatMap(byGroup -> byGroup.getOrDefault(group, Map.of()).keySet().stream()).distinct().toList();
+    }
+
+    private Stream<Map<String, Map<TopicPartition, CommittedOffset>>> committedAndPending() {
+        return Stream.concat(Stream.of(committed), pending.values().stream());
     }
 
     /**
