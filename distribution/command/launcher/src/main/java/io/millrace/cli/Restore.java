@@ -25,6 +25,10 @@ import picocli.CommandLine.Parameters;
 final class Restore implements Callable<Integer> {
 
     private static final String COMMAND = "io.millrace.broker.RestoreCommand";
+    private static final String RETENTION_WARNING =
+            "Retention applies to the restored records: minutes after the start,"
+                    + " the node deletes those that are older than their topic's retention.ms. To keep them, add"
+                    + " --set log.retention.check.interval.ms=86400000, and raise retention.ms within that day.";
 
     @Parameters(paramLabel = "DIR", description = "The directory of the backup.")
     private Path path;
@@ -80,7 +84,8 @@ final class Restore implements Callable<Integer> {
                                                         .toList()))
                         + (manifest.secured()
                                 ? "\nThe cluster was secured: add --etc with its configuration directory, or --secure"
-                                : ""),
+                                : "")
+                        + "\n" + RETENTION_WARNING,
                 fields);
     }
 

@@ -66,9 +66,28 @@ public record BackupDirectory(Path path) {
         PrivateFiles.syncDirectory(files());
         write(manifestFile(), manifest.encode());
         PrivateFiles.syncDirectory(path);
+        keepOnly(manifest);
+    }
+
+    /** Frees the space of everything that the manifest does not name, such as what a failed backup has written. */
+    void keepOnly(Manifest manifest) throws IOException {
         Set<Path> used = new HashSet<>(Set.of(files().resolve(manifest.metadata())));
         manifest.files().forEach(file -> used.add(files().resolve(file.sha256())));
-        manifest.logs().forEach(log -> log.chunks().forEach(chunk -> used.add(chunk(chunk))));
+        for (Manifest.Log log : manifest.logs()) {
+            for (Manifest.Chunk chunk : log.chunks()) {
+                Path file = chunk(chunk);
+                used.add(file);
+                if (Files.exists(file) && Files.size(file) > chunk.bytes()) {
+                    try (FileChannel channel = PrivateFiles.open(file)) {
+                        channel.truncate(chunk.bytes());
+                    }
+                }
+            }
+        }
+        deleteAllExcept(used);
+    }
+
+    void deleteAllExcept(Set<Path> used) throws IOException {
         for (Path directory : List.of(logs(), files())) {
             try (Stream<Path> files = Files.list(directory)) {
                 for (Path file : files.filter(file -> !used.contains(file)).toList()) {

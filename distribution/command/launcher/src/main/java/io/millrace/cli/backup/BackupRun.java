@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -75,6 +76,9 @@ public final class BackupRun {
                 Manifest previous = directory.manifest();
                 clusterId = previous.clusterId();
                 previous.logs().forEach(log -> copies.put(key(log.topicId(), log.partition()), log));
+                directory.keepOnly(previous);
+            } else {
+                directory.deleteAllExcept(Set.of());
             }
             Manifest manifest = copyWithRetries();
             directory.commit(manifest);

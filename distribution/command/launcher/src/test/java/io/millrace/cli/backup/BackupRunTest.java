@@ -21,6 +21,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupRunTest {
 
@@ -156,6 +158,27 @@ class BackupRunTest {
         log.start = 4;
         backUp();
         assertThat(restored()).containsExactly("4e");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatAFailedBackupHasWrittenIsRemovedBeforeTheNextCopiesAnything(boolean hasPrevious) throws Exception {
+        log.append("a");
+        if (hasPrevious) {
+            backUp();
+        }
+        log.append("x".repeat(100_000), "c");
+        log.failure = new IOException("No space left on device");
+        for (long offset : new long[] {2, 0}) {
+            log.failAt = offset;
+            assertThatThrownBy(this::backUp).hasMessage("No space left on device");
+        }
+        assertThat(filesIn(directory().logs()).stream()
+                        .mapToLong(file -> file.toFile().length())
+                        .sum())
+                .isEqualTo(hasPrevious ? log.batches.get(0L).length : 0);
+        backUp();
+        assertThat(restored()).hasSize(3);
     }
 
     @Test
