@@ -120,7 +120,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void aBackupOfThreeNodesUnderLoadIsOneInstantAndItsPipelinesResumeExactlyOnce() throws Exception {
         Millrace first = start("a");
@@ -179,7 +178,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void aBackupOfASecuredNodeIsPrivateAndItsRestoreStaysSecured() throws Exception {
         try (SecuredNode node = SecuredNode.start(directory.resolve("secured"), Map.of())) {

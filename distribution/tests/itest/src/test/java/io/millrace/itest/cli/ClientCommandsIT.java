@@ -39,7 +39,6 @@ class ClientCommandsIT {
     private Path directory;
 
     @Test
-    @Tag(Suite.E2E)
     void recordsAreCopiedFoundAndResumed() throws Exception {
         try (Millrace node = Millrace.start(directory.resolve("data"))) {
             shell(

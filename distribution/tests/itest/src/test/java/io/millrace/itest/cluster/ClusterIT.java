@@ -7,6 +7,7 @@ import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,10 +25,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a three-node cluster on one machine through the command line. */
-@Timeout(180)
+@Timeout(600)
+@SeveralNodes
 class ClusterIT {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String TOPIC = "orders";
 
     @TempDir

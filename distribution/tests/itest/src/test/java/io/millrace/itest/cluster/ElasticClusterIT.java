@@ -8,6 +8,7 @@ import io.millrace.itest.support.IdempotentWriter;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Suite.FAULTS)
 @Timeout(1_200)
+@SeveralNodes
 class ElasticClusterIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(240);
@@ -68,7 +70,16 @@ class ElasticClusterIT {
 
     @Test
     @Tag(Suite.E2E)
-    void itGrowsHealsRollsAndShrinksWithoutLosingOrFailingAWrite() throws Exception {
+    void itGrowsHealsAndShrinksWithoutLosingOrFailingAWrite() throws Exception {
+        growHealAndShrink(false);
+    }
+
+    @Test
+    void itDoesSoTooWithARollingRestartInBetween() throws Exception {
+        growHealAndShrink(true);
+    }
+
+    private void growHealAndShrink(boolean restarts) throws Exception {
         start(0, 1, 2);
         try (IdempotentWriter writer = startWriting()) {
             start(3, 4);
@@ -78,12 +89,14 @@ class ElasticClusterIT {
             running.remove(1).kill();
             awaitBalanced(4, writer);
 
-            for (int machine : List.copyOf(running.keySet())) {
-                cluster(running.get(machine), "wait");
-                assertThat(running.remove(machine).terminate(LIMIT)).isIn(0, 143);
-                start(machine);
+            if (restarts) {
+                for (int machine : List.copyOf(running.keySet())) {
+                    cluster(running.get(machine), "wait");
+                    assertThat(running.remove(machine).terminate(LIMIT)).isIn(0, 143);
+                    start(machine);
+                }
+                awaitBalanced(4, writer);
             }
-            awaitBalanced(4, writer);
 
             cluster(any(), "decommission", Integer.toString(lost));
             // The command follows the progress on the node that is leaving.
@@ -246,7 +259,7 @@ class ElasticClusterIT {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("waited for " + what + ": " + nodes() + any().get("/cluster/moves"));
             }
-            Pause.aMoment();
+            Pause.betweenStatusRequests();
         }
         System.out.printf("%d s: %s%n", (System.nanoTime() - began) / 1_000_000_000, what);
     }

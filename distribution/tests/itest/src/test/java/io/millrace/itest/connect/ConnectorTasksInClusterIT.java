@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.DiaryConnectors;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.itest.support.TopicTail;
 import io.millrace.testing.Suite;
 import java.net.URI;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An exactly-once source keeps writing while nodes join, get a new plugin version, freeze and die. */
 @Timeout(480)
 @Tag(Suite.FAULTS)
+@SeveralNodes
 class ConnectorTasksInClusterIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

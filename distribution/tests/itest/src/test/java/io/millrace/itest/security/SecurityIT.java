@@ -148,6 +148,7 @@ class SecurityIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void plainClientAuthRequiresCertificatesOfSaslClientsAndTheNodesStillWork() throws Exception {
         data = directory.resolve("data");
         etc = directory.resolve("etc");

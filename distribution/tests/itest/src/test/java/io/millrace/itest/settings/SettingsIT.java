@@ -119,6 +119,7 @@ class SettingsIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void aNodeStartsWithVariablesThatAreNotSettingsAndNamesThem() throws Exception {
         Map<String, String> environment = Map.of(
                 "MILLRACE_DB_PASSWORD", "hunter2",

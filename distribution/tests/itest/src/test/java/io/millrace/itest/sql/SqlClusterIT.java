@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SQL on several nodes, with Millrace's broker and on Apache Kafka. */
 @Tag(Suite.SEEDED)
+@SeveralNodes
 class SqlClusterIT {
 
     @TempDir
@@ -65,7 +67,6 @@ class SqlClusterIT {
     }
 
     @Test
-    @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void threeNodesKeepViewsExactWhileOneIsKilled() throws Exception {
         String first = add().process.bootstrap();

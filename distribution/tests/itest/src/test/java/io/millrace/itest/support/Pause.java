@@ -16,6 +16,11 @@ public final class Pause {
         LockSupport.parkNanos(NANOS);
     }
 
+    /** Between two looks at a condition that costs the nodes more than a trivial request. */
+    public static void betweenStatusRequests() {
+        LockSupport.parkNanos(10 * NANOS);
+    }
+
     /** Between two writes of a load, which {@code -Dmillrace.crash.calm=N} makes N times as light: for runs of hours, whose records are all remembered. */
     public static void ofWriter(long nanos) {
         LockSupport.parkNanos(nanos * (System.nanoTime() - burstEnd < 0 ? Math.max(1, CALM / 10) : CALM));

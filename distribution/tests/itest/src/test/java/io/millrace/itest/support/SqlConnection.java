@@ -3,8 +3,6 @@ package io.millrace.itest.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.itest.support.Millrace;
-import io.millrace.itest.support.Pause;
 import io.millrace.postgres.EmbeddedPostgres;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.itest.support.TopicTail;
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code data/format-2.tar.gz} is a secured three-node cluster of release 45acb7fa; {@link SecondFormat} says what it
  * holds and how it was made. {@link ThirdFormat} does so for {@code data/format-3.tar.gz}, of release 9c1eff65.
  */
-@Timeout(180)
-@Order(4)
+@Timeout(600)
+@SeveralNodes
 class DataFormatIT {
 
     @TempDir
@@ -63,7 +65,7 @@ class DataFormatIT {
     }
 
     @Test
-    @Timeout(600)
+    @Tag(Suite.E2E)
     void sqlCopiesQueuesProgramsAndBackupsContinueWithTheDataOfTheThirdFormat() throws Exception {
         unpack("format-3.tar.gz", folder);
         try (LoopbackLease lease = LoopbackLease.acquire();

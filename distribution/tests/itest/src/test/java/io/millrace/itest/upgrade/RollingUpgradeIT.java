@@ -6,6 +6,7 @@ import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.CrashWorkload;
 import io.millrace.itest.support.EarlierRelease;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes of an earlier release are upgraded one at a time, while clients write with {@code acks=all}. */
 @Tag(Suite.FAULTS)
 @Timeout(2_400)
+@SeveralNodes
 class RollingUpgradeIT {
 
     /** The last release without a negotiated peer protocol and a metadata version. */
