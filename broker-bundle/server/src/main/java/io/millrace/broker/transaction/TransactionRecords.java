@@ -25,6 +25,8 @@ final class TransactionRecords {
     private static final int PREVIOUS_PRODUCER_ID = 0;
     private static final int NEXT_PRODUCER_ID = 1;
     private static final int CLIENT_VERSION = 2;
+    /** A tag of our own, which Kafka and earlier releases skip. */
+    private static final int PREVIOUS_EPOCH = 1_000;
     private static final int MAX_PARTITIONS_PER_TOPIC = 1_000_000;
 
     private TransactionRecords() {
@@ -98,7 +100,8 @@ final class TransactionRecords {
         out.writeLong(transaction.updatedAt());
         out.writeLong(transaction.startedAt());
         int tags = 1 + (transaction.previousProducerId() == Transaction.NONE ? 0 : 1) + (transaction.nextProducerId() == Transaction.NONE ? 0 : 1);
-        out.writeUnsignedVarint(tags);
+        boolean hasPreviousEpoch = transaction.previousEpoch() != Transaction.NO_EPOCH;
+        out.writeUnsignedVarint(hasPreviousEpoch ? tags + 1 : tags);
         if (transaction.previousProducerId() != Transaction.NONE) {
             out.writeUnsignedVarint(PREVIOUS_PRODUCER_ID);
             out.writeUnsignedVarint(8);
@@ -112,6 +115,11 @@ final class TransactionRecords {
         out.writeUnsignedVarint(CLIENT_VERSION);
         out.writeUnsignedVarint(2);
         out.writeShort((short) transaction.clientVersion());
+        if (hasPreviousEpoch) {
+            out.writeUnsignedVarint(PREVIOUS_EPOCH);
+            out.writeUnsignedVarint(2);
+            out.writeShort(transaction.previousEpoch());
+        }
         byte[] value = new byte[buffer.position()];
         buffer.flip().get(value);
         return value;
@@ -134,7 +142,8 @@ final class TransactionRecords {
         long previous = tags.containsKey(PREVIOUS_PRODUCER_ID) ? tags.get(PREVIOUS_PRODUCER_ID).getLong() : Transaction.NONE;
         // Kafka repeats the id there if it did not change.
         return new Transaction(id, producerId, epoch, previous == producerId ? Transaction.NONE : previous,
-                tags.containsKey(NEXT_PRODUCER_ID) ? tags.get(NEXT_PRODUCER_ID).getLong() : Transaction.NONE, Transaction.NO_EPOCH, timeout, state,
+                tags.containsKey(NEXT_PRODUCER_ID) ? tags.get(NEXT_PRODUCER_ID).getLong() : Transaction.NONE,
+                tags.containsKey(PREVIOUS_EPOCH) ? tags.get(PREVIOUS_EPOCH).getShort() : Transaction.NO_EPOCH, timeout, state,
                 partitions, updated, started, tags.containsKey(CLIENT_VERSION) ? tags.get(CLIENT_VERSION).getShort() : 0);
     }
 
