@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The distribution of an earlier commit, built once from the repository's history. */
+/** The distribution of an earlier commit, built once from the repository's history. It is kept in {@code target}, or in {@code -Dmillrace.earlier.cache}. */
 public final class EarlierRelease {
 
     /** Names a built distribution to use instead, for a checkout without Git history. */
@@ -24,7 +24,8 @@ public final class EarlierRelease {
         if (System.getProperty(PROPERTY) != null) {
             return Path.of(System.getProperty(PROPERTY)).toAbsolutePath();
         }
-        Path sources = Path.of("target", "release-" + commit).toAbsolutePath();
+        Path sources = Path.of(System.getProperty("millrace.earlier.cache", "target"), "release-" + commit)
+                .toAbsolutePath();
         Path built = sources.resolve("built");
         if (Files.notExists(built)) {
             String archive =
