@@ -26,11 +26,14 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final TopicPartition BATCHED = new TopicPartition("batched", 0);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -70,7 +74,9 @@ class BackupIT {
             try (BackupLedger ledger = new BackupLedger(original.bootstrap())) {
                 ledger.write(10);
             }
-            admin.deleteRecords(Map.of(steps, RecordsToDelete.beforeOffset(3)))
+            writeOneBatch(original, BATCHED, 5);
+            admin.deleteRecords(
+                            Map.of(steps, RecordsToDelete.beforeOffset(3), BATCHED, RecordsToDelete.beforeOffset(2)))
                     .all()
                     .get();
             admin.alterConsumerGroupOffsets("readers", Map.of(steps, new OffsetAndMetadata(7)))
@@ -85,6 +91,9 @@ class BackupIT {
         succeed("restore", path("backup"), "--data", path("restored"));
 
         Millrace restored = start("restored");
+        assertThat(TopicTail.committed(restored.bootstrap(), BATCHED.topic()))
+                .as("a log that starts inside a batch")
+                .containsExactly("2", "3", "4");
         // Every fifth transaction was aborted.
         assertThat(TopicTail.committed(restored.bootstrap(), BackupLedger.DEBITS))
                 .containsExactly("0", "1", "2", "3", "5", "6", "7", "8");
@@ -199,6 +208,16 @@ class BackupIT {
         }
         try (SecuredNode restored = SecuredNode.start(directory.resolve("again"), Map.of())) {
             assertThat(restored.succeed("GET", "/users", "")).contains("ann");
+        }
+    }
+
+    private static void writeOneBatch(Millrace node, TopicPartition partition, int records) {
+        Map<String, Object> settings = ClientSettings.of(node.bootstrap(), Map.of("linger.ms", "60000"));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < records; i++) {
+                var _ = producer.send(
+                        new ProducerRecord<>(partition.topic(), partition.partition(), null, Integer.toString(i)));
+            }
         }
     }
 
