@@ -50,7 +50,7 @@ final class TimestampSearch {
     /** The first record of the greatest time. */
     Optional<TimestampAndOffset> greatest(long startOffset, long maxOffset) {
         return segments.unchanged(() -> {
-            List<Segment> newestFirst = segments.from(startOffset).stream().sorted(Comparator.comparingLong(Segment::maxTimestamp).reversed()).toList();
+            List<Segment> newestFirst = segments.all().stream().sorted(Comparator.comparingLong(Segment::maxTimestamp).reversed()).toList();
             long indexed = newestFirst.getFirst().maxTimestamp();
             if (indexed < 0) {
                 return Optional.empty();
