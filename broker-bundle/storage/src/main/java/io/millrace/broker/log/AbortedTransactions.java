@@ -168,15 +168,17 @@ final class AbortedTransactions {
             List<Entry> all;
             int from;
             Path to;
+            boolean replaces;
             synchronized (this) {
                 all = entries;
                 from = stored;
                 to = file;
+                replaces = garbled && from == 0;
                 if (all == null || all.size() == from && !garbled) {
                     return;
                 }
             }
-            write(to, from, all.subList(from, all.size()));
+            write(to, from, all.subList(from, all.size()), replaces);
             synchronized (this) {
                 if (to.equals(file)) {
                     stored = all.size();
@@ -186,15 +188,20 @@ final class AbortedTransactions {
         }
     }
 
-    private static void write(Path file, int from, List<Entry> entries) throws IOException {
+    private static void write(Path file, int from, List<Entry> entries, boolean replaces) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(entries.size() * ENTRY);
+        for (Entry entry : entries) {
+            bytes.putShort(VERSION).putLong(entry.producerId).putLong(entry.firstOffset).putLong(entry.lastOffset).putLong(entry.lastStableOffset);
+        }
+        bytes.flip();
+        if (replaces) {
+            // A rebuilt index takes the place of entries that no recovery looks for again.
+            DurableFile.replace(file, bytes);
+            return;
+        }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             long at = (long) from * ENTRY;
             channel.truncate(at);
-            ByteBuffer bytes = ByteBuffer.allocate(entries.size() * ENTRY);
-            for (Entry entry : entries) {
-                bytes.putShort(VERSION).putLong(entry.producerId).putLong(entry.firstOffset).putLong(entry.lastOffset).putLong(entry.lastStableOffset);
-            }
-            bytes.flip();
             while (bytes.hasRemaining()) {
                 at += channel.write(bytes, at);
             }

@@ -13,11 +13,13 @@ import java.util.function.Consumer;
 final class DiskProbe {
 
     private final Path folder;
+    private final LogThreads threads;
     private final Consumer<IOException> onFailure;
     private final AtomicBoolean probing = new AtomicBoolean();
 
     /** @param onFailure told, on the probe's thread, if it does not */
-    DiskProbe(Path folder, Consumer<IOException> onFailure) {
+    DiskProbe(Path folder, LogThreads threads, Consumer<IOException> onFailure) {
+        this.threads = threads;
         this.folder = folder;
         this.onFailure = onFailure;
     }
@@ -25,7 +27,7 @@ final class DiskProbe {
     /** Looks in the background, unless somebody does. */
     void begin(Exception cause) {
         if (probing.compareAndSet(false, true)) {
-            Thread.ofPlatform().daemon().name("probe " + folder).start(() -> {
+            threads.start("probe " + folder, () -> {
                 try {
                     probe();
                 } catch (IOException e) {

@@ -25,6 +25,11 @@ final class Flushers implements AutoCloseable {
     private final LinkedBlockingQueue<LogFlush> waiting = new LinkedBlockingQueue<>();
     private final AtomicInteger started = new AtomicInteger();
     private final AtomicInteger helpers = new AtomicInteger();
+    private final LogThreads threads;
+
+    Flushers(LogThreads threads) {
+        this.threads = threads;
+    }
 
     /** Logs that no thread has got to. */
     int waiting() {
@@ -43,9 +48,9 @@ final class Flushers implements AutoCloseable {
         }
     }
 
-    private static void start(String name, AtomicInteger counted, Runnable task) {
+    private void start(String name, AtomicInteger counted, Runnable task) {
         try {
-            Thread.ofPlatform().name(name).daemon().start(task);
+            threads.start(name, task);
         } catch (OutOfMemoryError noThread) {
             // The system has no more of them now; those that there are do the work, and the next request tries again.
             counted.decrementAndGet();
@@ -61,6 +66,13 @@ final class Flushers implements AutoCloseable {
             waiting.add(END);
         } catch (InterruptedException nobodyDoesThat) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Does the flushers' pending work on the calling thread. Only before {@link #close}. */
+    void runPending() {
+        for (LogFlush log; (log = waiting.poll()) != null; ) {
+            sync(log);
         }
     }
 

@@ -2,15 +2,15 @@ package io.millrace.broker.log;
 
 import io.millrace.broker.log.LogFlush.Reached;
 import io.millrace.broker.log.journal.Journal;
+import io.millrace.broker.log.journal.Journaled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -33,7 +33,8 @@ final class GroupCommit implements AutoCloseable {
     private static final LogFlush END = LogFlush.end();
 
     private final LinkedBlockingQueue<LogFlush> requested = new LinkedBlockingQueue<>();
-    private final Flushers flushers = new Flushers();
+    private final LogThreads threads;
+    private final Flushers flushers;
     private final FlushTimes times;
     /** Null if there is none: then each log's own file is synced. */
     private final Journal journal;
@@ -46,14 +47,17 @@ final class GroupCommit implements AutoCloseable {
     /** Guarded by {@code turn}. */
     private boolean closed;
     /** Its thread begins with the first log that has flush.ms. */
-    private final ScheduledThreadPoolExecutor later = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("flush-timer").daemon().factory());
+    private final ScheduledExecutorService later;
 
     /** @param onFailure told of what the journal's disk did, by whoever commits */
-    GroupCommit(FlushTimes times, Journal journal, Consumer<Exception> onFailure) {
+    GroupCommit(FlushTimes times, Journal journal, LogThreads threads, Consumer<Exception> onFailure) {
+        this.threads = threads;
+        this.flushers = new Flushers(threads);
+        this.later = threads.scheduler("flush-timer");
         this.times = times;
         this.journal = journal;
         this.onFailure = onFailure;
-        this.committing = journal == null ? null : Thread.ofPlatform().name("group-commit").daemon().start(this::run);
+        this.committing = journal == null ? null : threads.start("group-commit", this::run);
     }
 
     boolean hasJournal() {
@@ -140,17 +144,17 @@ final class GroupCommit implements AutoCloseable {
      *
      * @throws IOException if that cannot be: what is cut off would come back after a crash
      */
-    void cut(LogFlush log, long endOffset) throws IOException {
+    void cut(Journaled log, long endOffset) throws IOException {
         long began = System.nanoTime();
         while (journal != null && !isCut(log, endOffset)) {
             if (System.nanoTime() - began > PATIENCE_NANOS) {
                 throw new IOException("timed out writing the truncation to the journal; the disk is full, slow or broken");
             }
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            threads.pause(LOOK_AGAIN_NANOS);
         }
     }
 
-    private boolean isCut(LogFlush log, long endOffset) throws IOException {
+    private boolean isCut(Journaled log, long endOffset) throws IOException {
         turn.lock();
         try {
             return closed || journal.cut(log, endOffset);
@@ -184,6 +188,21 @@ final class GroupCommit implements AutoCloseable {
         } catch (InterruptedException nobodyDoesThat) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Does the pending work of the committing thread and the flushers on the calling thread. Only before {@link #close}. */
+    void runPending() {
+        List<LogFlush> logs = new ArrayList<>();
+        requested.drainTo(logs);
+        turn.lock();
+        try {
+            while (!logs.isEmpty()) {
+                commitOrSync(logs, new ArrayList<>());
+            }
+        } finally {
+            turn.unlock();
+        }
+        flushers.runPending();
     }
 
     /** Without the committing thread nobody would be told any more, and a log that stays marked would not be asked for again. */

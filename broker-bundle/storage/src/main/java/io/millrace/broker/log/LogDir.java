@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,6 +48,8 @@ final class LogDir {
     private final LogDirFiles files;
     private final LogHousekeeping housekeeping;
     private final Map<TopicPartition, SegmentedLog> logs = new ConcurrentHashMap<>();
+    /** The topics of which a log has left this folder since the start. */
+    private final Set<Uuid> removedTopics = ConcurrentHashMap.newKeySet();
     private final LogDirCheckpoint checkpoint;
     private final HighWatermarkCheckpoint highWatermarks;
     private final DiskProbe probe;
@@ -56,16 +59,16 @@ final class LogDir {
     /** What the last run left in the journal, as long as a log may ask for it. */
     private volatile JournalContent journaled;
 
-    private LogDir(Path path, ProcessLock lock, DiskSpace space, FlushTimes times, Journal journal) {
+    private LogDir(Path path, ProcessLock lock, DiskSpace space, FlushTimes times, Journal journal, LogThreads threads) {
         this.path = path;
         this.lock = lock;
         this.space = space;
         this.files = new LogDirFiles(path);
-        this.housekeeping = new LogHousekeeping(path);
+        this.housekeeping = new LogHousekeeping(path, threads);
         this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), space, this::suspect);
         this.highWatermarks = new HighWatermarkCheckpoint(path, logs.values());
-        this.probe = new DiskProbe(path, this::fail);
-        this.groupCommit = lock == null ? null : new GroupCommit(times, journal, this::suspect);
+        this.probe = new DiskProbe(path, threads, this::fail);
+        this.groupCommit = lock == null ? null : new GroupCommit(times, journal, threads, this::suspect);
     }
 
     /**
@@ -74,7 +77,7 @@ final class LogDir {
      * @throws IllegalStateException with one line for the user if it is another's
      * @throws IOException           if its disk does not work
      */
-    static LogDir open(Path path, LogDirRegistry registry, LogStoreConfig settings, FlushTimes times) throws IOException {
+    static LogDir open(Path path, LogDirRegistry registry, LogStoreConfig settings, FlushTimes times, LogThreads threads) throws IOException {
         Files.createDirectories(path);
         ProcessLock lock = ProcessLock.take(path.resolve(".lock")).orElseThrow(() -> new IllegalStateException("log directory " + path
                 + " is used by another Millrace process; stop it, or choose another directory with --data or log.dirs"));
@@ -82,7 +85,8 @@ final class LogDir {
             registry.admit(path);
             DiskSpace space = new DiskSpace(path, settings.diskReserve());
             space.look();
-            return new LogDir(path, lock, space, times, settings.journalBytes() == 0 ? null : new Journal(path, settings.journalBytes()));
+            Journal journal = settings.journalBytes() == 0 ? null : new Journal(path, settings.journalBytes(), threads.executor("journal-keeper"));
+            return new LogDir(path, lock, space, times, journal, threads);
         } catch (IOException | RuntimeException e) {
             closeQuietly(lock);
             throw e;
@@ -91,7 +95,7 @@ final class LogDir {
 
     /** A folder that cannot be used. */
     static LogDir failed(Path path, Exception cause) {
-        LogDir dir = new LogDir(path, null, new DiskSpace(path, 0), null, null);
+        LogDir dir = new LogDir(path, null, new DiskSpace(path, 0), null, null, LogThreads.PLATFORM);
         dir.housekeeping.stop();
         dir.fail(cause);
         return dir;
@@ -176,6 +180,14 @@ final class LogDir {
 
     void remove(SegmentedLog log) {
         logs.remove(log.topicPartition(), log);
+        removedTopics.add(log.topicId());
+    }
+
+    /** Before a log is created here: a crash must not restore the records of an earlier replica into it. Durable on return. */
+    void clearJournal(Uuid topicId, int partition) throws IOException {
+        if (removedTopics.contains(topicId)) {
+            groupCommit.cut(new RemovedLog(topicId, partition), 0);
+        }
     }
 
     /** Takes a log away and keeps its files, for somebody to look at. Durable on return. @return the folder's new name */
@@ -186,7 +198,7 @@ final class LogDir {
         try {
             return files.setAside(log.folder(), log.topicPartition());
         } catch (IOException e) {
-            throw new KafkaStorageException("the log " + log.folder() + " cannot be set aside: " + e.getMessage(), e);
+            throw new KafkaStorageException("the log " + log.folder() + " cannot be set aside: " + e, e);
         }
     }
 

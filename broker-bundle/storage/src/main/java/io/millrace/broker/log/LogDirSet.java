@@ -26,11 +26,11 @@ final class LogDirSet implements AutoCloseable {
      *
      * @throws IllegalStateException with one line for the user if a folder is in use or another node's, or the only one cannot be used
      */
-    static LogDirSet open(LogDirs where, LogStoreConfig settings, FlushTimes times) throws IOException {
+    static LogDirSet open(LogDirs where, LogStoreConfig settings, FlushTimes times, LogThreads threads) throws IOException {
         List<LogDir> dirs = new ArrayList<>();
         try {
             for (Path folder : where.folders()) {
-                dirs.add(open(folder, where, settings, times));
+                dirs.add(open(folder, where, settings, times, threads));
             }
             return new LogDirSet(where.folders(), List.copyOf(dirs), where.registry().settle(where.folders()));
         } catch (IOException | RuntimeException e) {
@@ -39,9 +39,9 @@ final class LogDirSet implements AutoCloseable {
         }
     }
 
-    private static LogDir open(Path folder, LogDirs where, LogStoreConfig settings, FlushTimes times) {
+    private static LogDir open(Path folder, LogDirs where, LogStoreConfig settings, FlushTimes times, LogThreads threads) {
         try {
-            return LogDir.open(folder, where.registry(), settings, times);
+            return LogDir.open(folder, where.registry(), settings, times, threads);
         } catch (IOException e) {
             if (where.folders().size() == 1) {
                 throw new IllegalStateException("cannot write to the data directory " + folder + " (" + e + "); make it writable, or choose another with --data", e);

@@ -92,7 +92,7 @@ final class LogFiles {
                 offsets.startAt(offset);
             }
         } catch (IOException e) {
-            throw new KafkaStorageException(partition + ": cannot store the new log start offset: " + e.getMessage(), e);
+            throw new KafkaStorageException(partition + ": cannot store the new log start offset: " + e, e);
         } finally {
             locks.appending().unlock();
         }
@@ -135,7 +135,7 @@ final class LogFiles {
         try {
             flush.announceCut(offset);
         } catch (IOException e) {
-            throw new KafkaStorageException(partition + ": cannot truncate to offset " + offset + " now: " + e.getMessage(), e);
+            throw new KafkaStorageException(partition + ": cannot truncate to offset " + offset + " now: " + e, e);
         }
     }
 

@@ -407,6 +407,9 @@ final class LogFlush implements Journaled {
                 segment.flush();
             }
             if (created) {
+                for (Segment segment : dirty) {
+                    RollMarker.delete(place.folder(), segment.baseOffset());
+                }
                 DurableFile.syncFolder(place.folder().path());
             }
             place.dir().groupCommit().segmentSynced(System.nanoTime() - began, whole.target - before);

@@ -2,7 +2,7 @@ package io.millrace.broker.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +17,12 @@ final class LogHousekeeping {
     }
 
     private final Path folder;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("log-housekeeping").daemon().factory());
+    private final ScheduledExecutorService thread;
 
-    LogHousekeeping(Path folder) {
+    LogHousekeeping(Path folder, LogThreads threads) {
         this.folder = folder;
         // What waits to be deleted is found by the next start.
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.thread = threads.scheduler("log-housekeeping");
     }
 
     /** Again and again, with that rest in between. */

@@ -2,6 +2,7 @@ package io.millrace.broker.log;
 
 import io.millrace.broker.log.clean.CleanableLog.LastRecord;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
@@ -10,12 +11,14 @@ import java.util.concurrent.locks.ReentrantLock;
 final class LogProducers implements PartitionProducers {
 
     private final ProducerStates states;
+    private final Segments segments;
     private final ReentrantLock appending;
     private final Clock clock;
     private volatile long expirationMs;
 
-    LogProducers(ProducerStates states, ReentrantLock appending, Clock clock, long expirationMs) {
+    LogProducers(ProducerStates states, Segments segments, ReentrantLock appending, Clock clock, long expirationMs) {
         this.states = states;
+        this.segments = segments;
         this.appending = appending;
         this.clock = clock;
         this.expirationMs = expirationMs;
@@ -80,7 +83,10 @@ final class LogProducers implements PartitionProducers {
     void expire() {
         appending.lock();
         try {
-            states.expire(clock.millis() - expirationMs);
+            long before = clock.millis() - expirationMs;
+            Map<Segment, Long> modified = new HashMap<>();
+            states.date(before, offset -> modified.computeIfAbsent(segments.holding(Math.max(offset, segments.first().baseOffset())), Segment::modifiedAt));
+            states.expire(before);
         } finally {
             appending.unlock();
         }

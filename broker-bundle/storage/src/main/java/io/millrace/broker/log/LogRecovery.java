@@ -89,7 +89,8 @@ final class LogRecovery {
         for (int i = 0; i < bases.size(); i++) {
             long base = bases.get(i);
             long next = i == bases.size() - 1 ? Long.MAX_VALUE : bases.get(i + 1);
-            if (next <= known.trustedUntil() && next != Long.MAX_VALUE) {
+            // A segment that ends at the recovery point may have been rolled after it, and its index files may be of an earlier moment.
+            if (next < known.trustedUntil()) {
                 if (known.left() == Left.CLOSED_BY_OTHERS && OldFormat.beginsWith(folder.log(base))) {
                     renew(base);
                 }
@@ -118,6 +119,10 @@ final class LogRecovery {
                 break;
             } else if (next != Long.MAX_VALUE) {
                 lost.restore(segment, next, indexIntervalBytes);
+                if (known.left() == Left.CRASHED && segment.endOffset() < next && RollMarker.exists(folder, next)) {
+                    dropAfter(segment, bases.subList(i + 1, bases.size()));
+                    break;
+                }
             }
         }
         if (!segments.isEmpty() && segments.active().endOffset() < known.recoveryPoint()) {
@@ -133,7 +138,7 @@ final class LogRecovery {
     }
 
     private void dropIndexes(long base) throws IOException {
-        for (String suffix : new String[] {".index", ".timeindex", ".txnindex"}) {
+        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", RollMarker.SUFFIX}) {
             Files.deleteIfExists(folder.path().resolve(PartitionFolder.name(base) + suffix));
         }
     }
@@ -211,6 +216,9 @@ final class LogRecovery {
         for (long base : later) {
             Path file = folder.log(base);
             Path aside = file.resolveSibling(file.getFileName() + ".unreachable");
+            for (int number = 2; Files.exists(aside); number++) {
+                aside = file.resolveSibling(file.getFileName() + "." + number + ".unreachable");
+            }
             LOG.warn("{}: set aside as {}, because the preceding segment {} was truncated", file, aside.getFileName(), folder.log(segment.baseOffset()).getFileName());
             Files.move(file, aside);
             // A segment of that name may be begun again.

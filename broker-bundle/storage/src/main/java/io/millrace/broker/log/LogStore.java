@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class LogStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
-    private static final int OPEN_SEGMENTS = 1000;
     /** Threads that make logs: a disk serves many syncs at once about as fast as one. */
     private static final int CREATORS = 16;
     /** What the files of an empty log take of a disk. */
@@ -45,8 +44,8 @@ public final class LogStore implements AutoCloseable {
     private final LogMoves moves;
     private final LogPlacement placement;
     private final LogRetention retention;
-    private final OpenSegments openSegments = new OpenSegments(OPEN_SEGMENTS);
     private final Map<TopicPartition, SegmentedLog> logs = new ConcurrentHashMap<>();
+    private final OpenSegments openSegments = new OpenSegments(logs::size);
     private final List<Runnable> spaceListeners = new CopyOnWriteArrayList<>();
     private final DoubleLogs doubles;
     /** A log that is nowhere may be in a folder that is not here. */
@@ -79,9 +78,13 @@ public final class LogStore implements AutoCloseable {
      * @throws IllegalStateException with one line for the user if a folder is in use or another node's, or none can be used
      */
     public static LogStore open(LogDirs where, LogStoreConfig settings, Clock clock) {
+        return open(where, settings, clock, LogThreads.PLATFORM);
+    }
+
+    static LogStore open(LogDirs where, LogStoreConfig settings, Clock clock, LogThreads threads) {
         try {
             FlushTimes flushTimes = new FlushTimes();
-            LogDirSet dirs = LogDirSet.open(where, settings, flushTimes);
+            LogDirSet dirs = LogDirSet.open(where, settings, flushTimes, threads);
             try {
                 LogStore store = new LogStore(dirs, where, settings, flushTimes, clock);
                 dirs.online().forEach(dir -> dir.start(settings, store::tellOfSpace, () -> store.retention.apply(dir)));
@@ -96,8 +99,8 @@ public final class LogStore implements AutoCloseable {
     }
 
     private DoubleLogs load(LogStoreConfig settings) throws IOException {
-        LogConfig usual = LogConfig.of(Map.of(), settings.topicDefaults());
-        // Until the log's topic is known.
+        // Until the log's topic is known, which takes a quorum, nothing may be removed by the node's defaults.
+        LogConfig usual = LogConfig.of(Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"), settings.topicDefaults());
         LogLoader loader = new LogLoader(dirs.all(), logs, (dir, files, partition, topicId) -> log(dir, files, partition, topicId, usual));
         long began = System.nanoTime();
         loader.load();
@@ -191,6 +194,9 @@ public final class LogStore implements AutoCloseable {
             });
         }
         try {
+            for (TopicPartition partition : partitions) {
+                dir.clearJournal(topicId, partition.partition());
+            }
             LogOpeners.run(makings, CREATORS);
             dir.add(made);
             made.forEach(log -> logs.put(log.topicPartition(), log));
@@ -201,7 +207,7 @@ public final class LogStore implements AutoCloseable {
             } else {
                 dir.suspect(e);
             }
-            throw new KafkaStorageException("cannot create a log of " + partitions.getFirst().topic() + " in " + dir.path() + ": " + e.getMessage(), e);
+            throw new KafkaStorageException("cannot create a log of " + partitions.getFirst().topic() + " in " + dir.path() + ": " + e, e);
         } catch (RuntimeException e) {
             giveUp(dir, made);
             throw e;
@@ -341,6 +347,10 @@ public final class LogStore implements AutoCloseable {
 
     public List<TopicPartition> partitionsIn(Path folder) {
         return dirs.of(folder).stream().flatMap(dir -> dir.logs().stream()).map(SegmentedLog::topicPartition).toList();
+    }
+
+    LogDirSet dirSet() {
+        return dirs;
     }
 
     /** How many of the log folders do not work. */

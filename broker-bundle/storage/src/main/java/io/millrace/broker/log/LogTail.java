@@ -145,6 +145,9 @@ final class LogTail {
     /** Begins a new segment. What belongs to the end of the old one is written by the next checkpoint: nobody waits for it. */
     Segment roll() throws IOException {
         Segment sealed = segments.active();
+        if (flush.syncedOffset() < offsets.end()) {
+            RollMarker.create(place.folder(), offsets.end());
+        }
         Segment next = addSegment(offsets.end());
         checkpoint.seal(sealed);
         checkpoint.remember(offsets.end());

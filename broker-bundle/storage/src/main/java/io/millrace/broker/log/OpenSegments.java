@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /**
  * The segment files that are open, at most so many of them: the longest unused ones are let go. Thread-safe.
@@ -15,19 +16,32 @@ import java.util.Set;
  */
 final class OpenSegments {
 
-    private final int capacity;
+    /** Bounds the work of one call while most segments are in use. */
+    private static final int MAX_LOOKS = 64;
+
+    private final IntSupplier logs;
+    private long processLimit = -1;
     private final ArrayDeque<SegmentFile> open = new ArrayDeque<>();
     private final ReferenceQueue<FileChannel> closed = new ReferenceQueue<>();
     private final Set<PhantomReference<FileChannel>> leaving = new HashSet<>();
 
-    OpenSegments(int capacity) {
-        this.capacity = capacity;
+    /** @param logs the number of logs in the store */
+    OpenSegments(IntSupplier logs) {
+        this.logs = logs;
+    }
+
+    private FileBudget budget() {
+        if (processLimit < 0) {
+            processLimit = FileBudget.processLimit();
+        }
+        return FileBudget.of(processLimit, logs.getAsInt());
     }
 
     synchronized void opened(SegmentFile segment) {
         open.add(segment);
-        // Twice around, so that those used lately lose their mark once and may then go.
-        for (int looks = 2 * open.size(); open.size() > capacity && looks > 0; looks--) {
+        int capacity = open.size() > FileBudget.MIN_FILES ? budget().maxOpen() : FileBudget.MIN_FILES;
+        // Those used lately lose their mark, and may go when their turn comes again.
+        for (int looks = MAX_LOOKS; open.size() > capacity && looks > 0; looks--) {
             SegmentFile oldest = open.poll();
             if (oldest == segment || oldest.isInUse()) {
                 open.add(oldest);
@@ -56,7 +70,7 @@ final class OpenSegments {
         for (Object gone; (gone = closed.poll()) != null; ) {
             leaving.remove(gone);
         }
-        if (leaving.size() > capacity) {
+        if (leaving.size() > FileBudget.MIN_FILES && leaving.size() > budget().maxReleased()) {
             leaving.clear();
             System.gc();
         }

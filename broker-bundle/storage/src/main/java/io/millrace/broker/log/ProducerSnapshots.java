@@ -60,9 +60,13 @@ final class ProducerSnapshots {
         }
     }
 
-    /** Loads the newest whole snapshot at or before the offset. @return its offset, or {@code otherwise} if there is none */
-    long restore(ProducerStates producers, long atMost, long otherwise) throws IOException {
-        for (long offset : offsets.headSet(atMost, true).descendingSet()) {
+    /**
+     * Loads the newest whole snapshot at or before the offset. One before the first segment is stale: the batches that followed it are deleted.
+     *
+     * @return its offset, or {@code firstSegment} if there is none
+     */
+    long restore(ProducerStates producers, long atMost, long firstSegment) throws IOException {
+        for (long offset : offsets.subSet(Math.min(firstSegment, atMost + 1), true, atMost + 1, false).descendingSet()) {
             try {
                 if (producers.restore(ByteBuffer.wrap(Files.readAllBytes(folder.snapshot(offset))))) {
                     return offset;
@@ -71,6 +75,6 @@ final class ProducerSnapshots {
                 // Went with its segment.
             }
         }
-        return otherwise;
+        return firstSegment;
     }
 }

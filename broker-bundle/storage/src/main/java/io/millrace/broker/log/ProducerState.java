@@ -161,6 +161,10 @@ final class ProducerState {
         appendedAt = now;
     }
 
+    boolean isDated() {
+        return appendedAt >= 0;
+    }
+
     /** When the producer was last active. A record's timestamp may be any time, so it counts only if nothing else is known. */
     long lastActive() {
         return appendedAt >= 0 ? appendedAt : lastTimestamp;

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
@@ -193,6 +194,19 @@ final class ProducerStates {
             ended.values().removeIf(marker -> marker < highWatermark);
         }
         return Math.min(firstUndecidedOffset(Long.MAX_VALUE), ended.isEmpty() ? Long.MAX_VALUE : ended.firstKey());
+    }
+
+    /**
+     * Dates the producers that were read from the log and seem idle since {@code before}, because a record's timestamp may be any time.
+     *
+     * @param writtenBy returns a time by which the batch at an offset had been written
+     */
+    void date(long before, LongUnaryOperator writtenBy) {
+        for (ProducerState producer : producers.values()) {
+            if (!producer.isDated() && producer.lastActive() < before && producer.last() != null) {
+                producer.appendedAt(writtenBy.applyAsLong(producer.last().lastOffset()));
+            }
+        }
     }
 
     /** Forgets producers that wrote nothing since {@code before}, unless their transaction is open. */

@@ -260,7 +260,7 @@ final class Segment {
     }
 
     private void unlinkBeside() throws IOException {
-        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", ".snapshot"}) {
+        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", ".snapshot", RollMarker.SUFFIX}) {
             Files.deleteIfExists(path(suffix));
         }
     }
@@ -324,9 +324,10 @@ final class Segment {
 
     /** The greatest time of a record; if no record has one, of the file. */
     long newestTime() {
-        if (maxTimestamp() >= 0 && !hasOnlyPlaceholderTime()) {
-            return maxTimestamp();
-        }
+        return maxTimestamp() >= 0 && !hasOnlyPlaceholderTime() ? maxTimestamp() : modifiedAt();
+    }
+
+    long modifiedAt() {
         try {
             return Files.getLastModifiedTime(file.log()).toMillis();
         } catch (IOException e) {

@@ -123,7 +123,7 @@ final class SegmentFile {
             try {
                 open = FileRecords.open(log.toFile(), true, true, 0, false);
             } catch (IOException e) {
-                throw new KafkaStorageException(log + " cannot be opened: " + e.getMessage(), e);
+                throw new KafkaStorageException(log + " cannot be opened: " + e, e);
             }
             file = open;
         }

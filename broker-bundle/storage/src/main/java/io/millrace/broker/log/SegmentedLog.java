@@ -68,7 +68,7 @@ final class SegmentedLog implements PartitionLog {
         this.place = new LogPlace(folder, dir);
         this.openSegments = openSegments;
         this.states = new ProducerStates(partition);
-        this.producers = new LogProducers(states, locks.appending(), clock, producerExpirationMs);
+        this.producers = new LogProducers(states, segments, locks.appending(), clock, producerExpirationMs);
         this.epochs = new LeaderEpochs(folder.leaderEpochs());
         this.offsets = new LogOffsets(states);
         DurableOffset durable = new DurableOffset();
@@ -102,7 +102,7 @@ final class SegmentedLog implements PartitionLog {
             epochs.truncateTo(found);
         }
         segments.all().forEach(segment -> segment.aborted().suspect(new MarkersInLog(partition, segments, segment)));
-        for (Segment segment : segments.from(known.clean() ? found : known.recoveryPoint())) {
+        for (Segment segment : segments.from(known.clean() ? found : Math.max(0, known.recoveryPoint() - 1))) {
             flush.includes(segment);
             if (segment != segments.active()) {
                 checkpoint.seal(segment);
@@ -235,6 +235,10 @@ final class SegmentedLog implements PartitionLog {
         LogLimits limit = limits;
         boolean waits = mustBeDurable && !limit.writeCaching();
         long end;
+        if (offsets.end() == 0 && epochs.latest() >= 0) {
+            // A start keeps the epochs of a log whose segments are all gone. They would fence the leader's older batches.
+            truncateTo(0);
+        }
         if (offsets.start() == offsets.end()) {
             LeaderBatches.startWithin(records, offsets.end()).ifPresent(this::restartAt);
         }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -165,8 +166,8 @@ class LogDirsTest {
 
     @Test
     void aLogThatIsMovedWhileItsRecordsAreOnTheWayToTheJournalIsMadeDurableInTheNewFolder() throws Exception {
-        try (LogStore store = open(one, two); Journal slow = new Journal(Files.createDirectory(folder.resolve("slow")), Journal.LEAST_BYTES);
-                Flushers flushers = new Flushers()) {
+        try (LogStore store = open(one, two); Journal slow = new Journal(Files.createDirectory(folder.resolve("slow")), Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
+                Flushers flushers = new Flushers(LogThreads.PLATFORM)) {
             SegmentedLog log = (SegmentedLog) create(store, 0);
             append(log, "a");
             log.append(Batches.of("b"), Origin.CLIENT, 0, true);

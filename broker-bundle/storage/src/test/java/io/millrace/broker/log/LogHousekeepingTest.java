@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class LogHousekeepingTest {
 
-    private final LogHousekeeping housekeeping = new LogHousekeeping(Path.of("logs"));
+    private final LogHousekeeping housekeeping = new LogHousekeeping(Path.of("logs"), LogThreads.PLATFORM);
 
     /** The JDK throws an error and no exception where the disk does not give a mapped file's bytes. */
     @Test

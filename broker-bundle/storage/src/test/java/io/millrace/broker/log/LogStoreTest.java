@@ -254,8 +254,8 @@ class LogStoreTest {
             }
         }
         try (LogStore store = LogStore.open(folder, LogStoreConfig.standard(), later)) {
+            PartitionLog log = create(store, Map.of("segment.bytes", "300"));
             store.applyRetention();
-            PartitionLog log = store.log(PARTITION).orElseThrow();
             assertThat(log.startOffset()).isEqualTo(20);
             assertThat(log.endOffset()).isEqualTo(20);
         }

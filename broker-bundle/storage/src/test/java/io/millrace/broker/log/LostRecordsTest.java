@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -79,7 +80,7 @@ class LostRecordsTest {
     /** Leaves a journal with these, each a stretch of one record, from offset 1 on. */
     private void journal(ByteBuffer... batches) throws IOException {
         Unsynced log = new Unsynced();
-        try (Journal journal = new Journal(folder, Journal.LEAST_BYTES)) {
+        try (Journal journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor())) {
             while (!journal.isReady(1)) {
                 LockSupport.parkNanos(100_000);
             }

@@ -5,8 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -60,9 +59,8 @@ public final class Journal implements AutoCloseable {
     private JournalRound round;
     /** What is being written, or nothing. */
     private JournalRound spare;
-    /** Makes files and frees them; its thread goes when there is nothing to do. */
-    private final ThreadPoolExecutor keeper = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("journal-keeper").daemon().factory());
+    /** Makes files and frees them. */
+    private final ExecutorService keeper;
     private final LargeBatches largeBatches = new LargeBatches();
     private JournalFile current;
     private volatile JournalFile next;
@@ -79,12 +77,13 @@ public final class Journal implements AutoCloseable {
     /**
      * @param folder    of the logs
      * @param mostBytes that its files may have together, at least {@link #LEAST_BYTES}
+     * @param keeper    runs one task at a time; is shut down with the journal
      */
-    public Journal(Path folder, long mostBytes) throws IOException {
-        this(folder, mostBytes, System.currentTimeMillis());
+    public Journal(Path folder, long mostBytes, ExecutorService keeper) throws IOException {
+        this(folder, mostBytes, keeper, System.currentTimeMillis());
     }
 
-    Journal(Path folder, long mostBytes, long now) throws IOException {
+    Journal(Path folder, long mostBytes, ExecutorService keeper, long now) throws IOException {
         List<Path> earlier = JournalContent.files(folder);
         this.folder = folder;
         this.mostBytes = mostBytes / 2;
@@ -96,7 +95,7 @@ public final class Journal implements AutoCloseable {
         // Of what is kept from before, nothing is newer, wherever the clock has been meanwhile.
         this.generation = Math.max(now << 12, JournalContent.newestGeneration(earlier));
         this.retryAt = System.nanoTime();
-        keeper.allowCoreThreadTimeOut(true);
+        this.keeper = keeper;
     }
 
     /**

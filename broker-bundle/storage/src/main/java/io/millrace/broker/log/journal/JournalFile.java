@@ -54,7 +54,7 @@ final class JournalFile {
 
     private static void fill(Path path, long bytes) throws IOException {
         try (FileChannel zeros = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer zero = ByteBuffer.allocateDirect(FILL);
+            ByteBuffer zero = ByteBuffer.allocateDirect((int) Math.min(FILL, bytes));
             for (long at = 0; at < bytes; ) {
                 at += zeros.write(zero.clear().limit((int) Math.min(FILL, bytes - at)), at);
             }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +79,7 @@ class JournalTest {
 
     @BeforeEach
     void begin() throws IOException {
-        journal = new Journal(folder, Journal.LEAST_BYTES);
+        journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
     }
 
     private void awaitReady() {
@@ -207,7 +208,7 @@ class JournalTest {
         write(log);
         journal.close();
         assertThat(offsets(log)).containsExactly(0L);
-        journal = new Journal(folder, Journal.LEAST_BYTES);
+        journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
         SomeLog other = new SomeLog(1);
         write(other);
         assertThat(offsets(log)).containsExactly(0L);
@@ -220,7 +221,7 @@ class JournalTest {
     void whatIsWrittenWhenTheClockWasPutBackIsNewerNevertheless() throws IOException {
         write(log);
         journal.close();
-        journal = new Journal(folder, Journal.LEAST_BYTES, 0);
+        journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor(), 0);
         write(log);
         assertThat(offsets(log)).containsExactly(0L, 1L);
     }
@@ -311,7 +312,7 @@ class JournalTest {
         Files.writeString(folder.resolve("journal-8"), "x");
         Files.writeString(folder.resolve("journal-of-mine"), "x");
         assertThat(offsets(log)).isEmpty();
-        try (Journal next = new Journal(folder, Journal.LEAST_BYTES)) {
+        try (Journal next = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor())) {
             journal = next;
             write(log);
             assertThat(Files.size(folder.resolve("journal-9"))).isPositive();
