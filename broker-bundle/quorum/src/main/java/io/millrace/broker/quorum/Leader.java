@@ -89,10 +89,12 @@ final class Leader implements Role {
     /**
      * Check quorum: returns whether another leader may have been elected, because a majority has not responded within
      * the election timeout or a leadership transfer has timed out after TimeoutNow.
+     *
+     * @param extension how much longer than the election timeout to wait for responses
      */
-    boolean hasLostQuorum(long now) {
+    boolean hasLostQuorum(long now, long extension) {
         return isTimeoutNowSent && now >= transferDeadline
-                || !log.members().isMajority(voter -> isResponsive(voter, now));
+                || !log.members().isMajority(voter -> isResponsive(voter, now - extension));
     }
 
     private boolean isResponsive(Member member, long now) {

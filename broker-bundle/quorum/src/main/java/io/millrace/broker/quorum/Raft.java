@@ -42,6 +42,7 @@ final class Raft {
     private final Rules rules;
     private final RandomGenerator random;
     private final RaftLog log;
+    private final PeerDelays delays;
     private final List<Envelope> messages = new ArrayList<>();
     private final Map<Uuid, Long> acknowledged = new HashMap<>();
     private ElectionState electionState;
@@ -79,6 +80,7 @@ final class Raft {
         this.random = random;
         this.electionState = electionState;
         this.log = log;
+        this.delays = new PeerDelays(2L * settings.heartbeatInterval());
         this.commitIndex = Math.max(commitIndex, log.snapshot().index());
         acknowledged.putAll(knownAcks);
         if (electionState.isIncomplete()
@@ -197,7 +199,7 @@ final class Raft {
     }
 
     private void checkQuorum(Leader leader, long now) {
-        if (leader.hasLostQuorum(now)) {
+        if (leader.hasLostQuorum(now, delays.extension(now))) {
             role = new Follower(null, now, electionDeadline(now), null);
         }
     }
@@ -208,6 +210,7 @@ final class Raft {
      */
     private long electionDeadline(long now) {
         return now
+                + delays.extension(now)
                 + random.nextInt(
                         settings.minElectionTimeout(),
                         (settings.maxElectionTimeout() << Math.clamp(electionAttempts - 1, 0, MAX_TIMEOUT_DOUBLINGS))
@@ -268,6 +271,15 @@ final class Raft {
     }
 
     void receive(Member from, Message message, long now) {
+        delays.onMessage(from.id(), now);
+        handle(from, message, now);
+        if (role instanceof Leader
+                || leader().filter(leader -> leader.id().equals(from.id())).isPresent()) {
+            delays.expect(from.id(), now);
+        }
+    }
+
+    private void handle(Member from, Message message, long now) {
         if (message instanceof Message.VoteResponse vote && !vote.isGranted()) {
             learnerWaitDeadline =
                     Math.max(learnerWaitDeadline, now + (long) WAIT_AFTER_REJECTION * settings.maxElectionTimeout());
@@ -377,7 +389,7 @@ final class Raft {
             case Follower follower ->
                 follower.leader() != null
                         && !follower.leader().id().equals(requester.id())
-                        && now - follower.lastContact() < settings.minElectionTimeout();
+                        && now - follower.lastContact() < settings.minElectionTimeout() + delays.extension(now);
         };
     }
 
