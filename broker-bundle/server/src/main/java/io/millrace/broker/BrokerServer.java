@@ -397,7 +397,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, cluster::stalls, security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */

@@ -116,6 +116,11 @@ final class ActiveController implements AutoCloseable {
         return controller != null && quorum.isLeader();
     }
 
+    /** Unlike {@link #isActive}, stays true while the leader lease briefly lapses. */
+    boolean isQuorumLeader() {
+        return isQuorumLeader;
+    }
+
     /** Records that this node is registered. */
     void onRegistered() {
         registered = true;

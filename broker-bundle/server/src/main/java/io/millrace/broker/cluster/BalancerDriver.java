@@ -14,6 +14,7 @@ import io.millrace.broker.metadata.ReplicaMove;
 import io.millrace.broker.quorum.Quorum;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -57,6 +58,8 @@ final class BalancerDriver {
     private volatile VersionedImage settledImage;
 
     private volatile boolean isRunning;
+    /** Null if the last round worked. */
+    private volatile String lastError;
 
     BalancerDriver(ReplicatedMetadata images, Quorum quorum, DiskUsages usages, Supplier<NodeSettings> settings) {
         this.images = images;
@@ -74,6 +77,10 @@ final class BalancerDriver {
     /** Returns the nodes whose votes should go to other nodes. */
     Set<Integer> deadNodes() {
         return conditions.dead();
+    }
+
+    Optional<String> lastError() {
+        return Optional.ofNullable(lastError);
     }
 
     /** Starts a round if one is due. Does not block. */
@@ -124,13 +131,16 @@ final class BalancerDriver {
             } else if (quorum.isLeader() && images.propose(base, records).get()) {
                 log(base.image(), records);
             }
+            lastError = null;
         } catch (ExecutionException e) {
+            lastError = e.getMessage();
             LOG.debug("the balancer's changes were not confirmed, will retry: {}", e.toString());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // The same input would fail again at once.
             settledImage = base;
+            lastError = e.toString();
             LOG.error("the balancer failed: {}", e.getMessage(), e);
         } finally {
             isRunning = false;

@@ -11,6 +11,7 @@ import io.millrace.broker.control.Registration;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.Call;
 import io.millrace.broker.peer.CallServer;
 import io.millrace.broker.peer.Hello;
@@ -382,6 +383,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                         .putInt(interBrokerFactory == null ? 0 : interBroker().port(request.getInt()))
                         .array();
             }
+            case STALLS -> current.stalls().encodeOwn();
             case LOG_INFO -> current.describeLogs(request);
             case QUORUM, JOIN, SEED_STATE, DISCOVER, PING ->
                 throw new PeerRejectedException("unexpected request type " + call);
@@ -468,7 +470,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         bootstrapRecords = records;
     }
 
-    /** Runs {@code changed} after {@link #mayLead} has changed. It must not block. */
+    /** Runs {@code changed} after {@link #mayLead} or {@link #mayWork} has changed. It must not block. */
     public void onLeaseChange(Runnable changed) {
         leaseListeners.add(changed);
     }
@@ -478,6 +480,19 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         ClusterNode current = node;
         return exclusion.reason().isEmpty()
                 && (current == null || current.lease().isValid());
+    }
+
+    /** Returns whether this node may run tasks: like {@link #mayLead}, but also shortly after the lease has expired. */
+    public boolean mayWork() {
+        ClusterNode current = node;
+        return exclusion.reason().isEmpty()
+                && (current == null || current.lease().isWithinGrace());
+    }
+
+    /** Returns whether another node's address refuses connections. Blocks. */
+    public boolean isDead(NodeImage other) {
+        ClusterNode current = node;
+        return current != null && current.isDead(other);
     }
 
     /**
@@ -517,6 +532,12 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                                 "cluster", "quorum", State.DEGRADED, "the metadata quorum has no leader: " + reason)))
                 .stream()
                 .toList();
+    }
+
+    /** Returns the replicas, moves and decommissions of the whole cluster that make no progress. */
+    public List<Finding> stalls() {
+        ClusterNode current = node;
+        return current == null ? List.of() : current.stalls().findings();
     }
 
     /** Returns the status of the metadata quorum. A standalone node reports itself as the only voter. */

@@ -73,6 +73,7 @@ final class ClusterNode implements AutoCloseable {
     private final Lease lease;
     private final ReplicaManager replicas;
     private final DiskUsages diskUsages;
+    private final StallMonitor stalls;
     private volatile boolean isQuorumLeader;
     /** Null until the controller is constructed; the quorum can report a leader before that. */
     private volatile ActiveController controllerToNotify;
@@ -103,14 +104,9 @@ final class ClusterNode implements AutoCloseable {
                         .value(UncleanLeaderElection.ENABLE)
                         .strip()));
         this.diskUsages = new DiskUsages(self, metadata.store(), links, this::address);
-        this.controller = new ActiveController(
-                self,
-                images,
-                quorum,
-                TIMES,
-                this::isDead,
-                offline::onMetadataChange,
-                new BalancerDriver(images, quorum, diskUsages, metadata::settings));
+        BalancerDriver balancer = new BalancerDriver(images, quorum, diskUsages, metadata::settings);
+        this.controller =
+                new ActiveController(self, images, quorum, TIMES, this::isDead, offline::onMetadataChange, balancer);
         this.lease = new Lease(this::sendHeartbeat, TIMES, leaseChanged);
         this.replicas = new ReplicaManager(
                 self,
@@ -118,6 +114,11 @@ final class ClusterNode implements AutoCloseable {
                 node -> connect(node, Hello.Purpose.REPLICATION),
                 () -> metadata.settings().number("log.scrub.bytes.per.second"),
                 () -> metadata.settings().number("balancer.bytes.per.second"));
+        this.stalls = new StallMonitor(
+                self,
+                images::image,
+                new StallEvidence(metadata.store(), replicas, images, controller, balancer, diskUsages),
+                node -> request(node, Call.STALLS, new byte[0]));
         controllerToNotify = controller;
         controller.onLeaderChange(isQuorumLeader);
     }
@@ -163,12 +164,16 @@ final class ClusterNode implements AutoCloseable {
         return diskUsages;
     }
 
+    StallMonitor stalls() {
+        return stalls;
+    }
+
     Lease lease() {
         return lease;
     }
 
     Shared shared() {
-        return new Shared(images, replicas, offline::electUncleanly);
+        return new Shared(images, replicas.roles(), offline::electUncleanly);
     }
 
     /** Returns the response to {@link Call#LOG_INFO}. */
@@ -180,11 +185,13 @@ final class ClusterNode implements AutoCloseable {
         if (node == self) {
             return CompletableFuture.completedFuture(replicas.describe(partitions));
         }
+        return request(node, Call.LOG_INFO, LogInfoCodec.request(partitions)).thenApply(LogInfoCodec::readResponse);
+    }
+
+    private CompletableFuture<ByteBuffer> request(int node, Call call, byte[] payload) {
         return address(node)
-                .map(address -> links.request(
-                                address, Call.LOG_INFO, LogInfoCodec.request(partitions), CALL_TIMEOUT_MILLIS)
-                        .orTimeout(2 * CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                        .thenApply(LogInfoCodec::readResponse))
+                .map(address -> links.request(address, call, payload, CALL_TIMEOUT_MILLIS)
+                        .orTimeout(2 * CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IOException("node " + node + " has no address")));
     }
 
@@ -200,7 +207,7 @@ final class ClusterNode implements AutoCloseable {
      * Returns whether the node's process is certainly dead. A killed node refuses connections; a paused or partitioned
      * one may still resume.
      */
-    private boolean isDead(NodeImage node) {
+    boolean isDead(NodeImage node) {
         Optional<String> address = address(node.id());
         if (address.isEmpty()) {
             return false;
@@ -407,6 +414,7 @@ final class ClusterNode implements AutoCloseable {
         lease.close();
         controller.close();
         offline.close();
+        stalls.close();
         replicas.close();
         images.close();
         quorum.close();

@@ -2,6 +2,7 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.LocalLease;
+import io.millrace.broker.peer.PeerThreads;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -30,8 +31,10 @@ final class Lease implements AutoCloseable {
     private final LeaseTimes times;
     private final Runnable changed;
     private final LongSupplier clock;
-    /** Confined to the renewal thread. */
+    /** Confined to the renewal thread, as is the next field. */
     private boolean wasValid;
+
+    private boolean wasWithinGrace;
 
     private volatile LocalLease local = LocalLease.NONE;
     /**
@@ -42,7 +45,7 @@ final class Lease implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** @param changed run when this node gains or loses its lease */
+    /** @param changed run when this node gains or loses its lease, and when the grace period after it ends */
     Lease(HeartbeatSender sender, LeaseTimes times, Runnable changed) {
         this(sender, times, changed, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
@@ -68,13 +71,18 @@ final class Lease implements AutoCloseable {
         return false;
     }
 
+    /** Returns whether the lease is valid, or expired less than {@link LeaseTimes#WORK_GRACE_MS} ago. */
+    boolean isWithinGrace() {
+        return isValid() || local.isValid(now() - LeaseTimes.WORK_GRACE_MS);
+    }
+
     /** Grants the first lease to the node that bootstraps the cluster. No other node can replace it yet. */
     void grantInitial() {
         local = local.renewed(now(), times);
     }
 
     void startRenewing() {
-        Thread.ofVirtual().name("lease").start(() -> {
+        PeerThreads.start("lease", () -> {
             try {
                 while (!closed) {
                     Thread.sleep(renew() ? times.heartbeatInterval() : RETRY_MILLIS);
@@ -93,6 +101,9 @@ final class Lease implements AutoCloseable {
         if (isRegained) {
             seenInvalid = false;
         }
+        boolean withinGrace = local.isValid(now() - LeaseTimes.WORK_GRACE_MS);
+        boolean graceEnded = wasWithinGrace && !withinGrace;
+        wasWithinGrace = withinGrace;
         if (valid != wasValid || isRegained) {
             wasValid = valid;
             LOG.info(
@@ -100,6 +111,8 @@ final class Lease implements AutoCloseable {
                     wasValid
                             ? "acquired: this node may lead partitions"
                             : "lost: this node leads no partition until the controller renews it");
+            changed.run();
+        } else if (graceEnded) {
             changed.run();
         }
         return renewed;

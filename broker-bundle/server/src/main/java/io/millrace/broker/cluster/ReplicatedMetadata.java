@@ -12,6 +12,7 @@ import io.millrace.broker.quorum.StateMachine;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,8 @@ final class ReplicatedMetadata implements Images, StateMachine {
     private volatile VersionedImage current = new VersionedImage(ClusterImage.EMPTY, 0);
     private volatile Quorum quorum;
     private volatile IllegalStateException unreadable;
+    /** Null unless a change waits to be applied again. */
+    private volatile String publishError;
     /** Guarded by the monitor, as are the fields below. */
     private final Set<Uuid> deleted = new HashSet<>();
 
@@ -82,7 +85,8 @@ final class ReplicatedMetadata implements Images, StateMachine {
     /** Starts notifying the listener of the changes after the image of {@link #endReplay}, which it already has. */
     void startPublishing(VersionedImage initial) {
         markPublished(initial.version);
-        Thread.ofVirtual().name("metadata").start(() -> {
+        // A change of thousands of partitions would occupy a carrier thread for seconds.
+        Thread.ofPlatform().daemon().name("metadata").start(() -> {
             try {
                 VersionedImage published = initial;
                 VersionedImage retryFrom = null;
@@ -91,6 +95,7 @@ final class ReplicatedMetadata implements Images, StateMachine {
                             retryFrom == null ? changes.take() : changes.poll(RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     if (change == null) {
                         retryFrom = tryPublish(new Change(retryFrom, published, null), false) ? null : retryFrom;
+                        publishError = retryFrom == null ? null : publishError;
                     } else if (change.after.version > initial.version) {
                         published = change.after;
                         if (!tryPublish(change, retryFrom == null) && retryFrom == null) {
@@ -111,6 +116,7 @@ final class ReplicatedMetadata implements Images, StateMachine {
             listener.onChange(change.before.image, change.after.image, change.records);
             return true;
         } catch (RuntimeException e) {
+            publishError = String.valueOf(e.getMessage());
             if (logFailure) {
                 LOG.error("cannot apply a metadata change on this node, will retry: {}", e.getMessage(), e);
             }
@@ -127,6 +133,11 @@ final class ReplicatedMetadata implements Images, StateMachine {
         while (publishedVersion < version && !closed) {
             wait();
         }
+    }
+
+    /** Returns why this node cannot apply a metadata change, such as the creation of a log. */
+    Optional<String> publishError() {
+        return Optional.ofNullable(publishError);
     }
 
     VersionedImage current() {
@@ -151,8 +162,11 @@ final class ReplicatedMetadata implements Images, StateMachine {
             awaitPublished(current.version);
         } catch (ExecutionException e) {
             throw new TimeoutException(
-                    "the metadata quorum did not commit the change within " + COMMIT_TIMEOUT.toSeconds()
-                            + " s, but may still do so; a majority of the voters must be running",
+                    e.getCause() instanceof IllegalStateException closed
+                            ? "the metadata quorum did not commit the change, but may still do so: "
+                                    + closed.getMessage()
+                            : "the metadata quorum did not commit the change within " + COMMIT_TIMEOUT.toSeconds()
+                                    + " s, but may still do so; a majority of the voters must be running",
                     e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -59,7 +59,7 @@ final class SeedListener implements PeerServer.Host, CallServer.Service, AutoClo
     }
 
     @Override
-    public void serve(Hello hello, PeerStream stream) throws IOException {
+    public void serve(Hello hello, PeerStream stream) throws IOException, InterruptedException {
         CallServer.serve(hello, stream, this);
     }
 

@@ -12,6 +12,12 @@ public record LeaseTimes(long heartbeatInterval, long selfFenceTimeout, long ses
 
     public static final LeaseTimes DEFAULT = new LeaseTimes(400, 1_500, 2_000);
 
+    /**
+     * How long a node's tasks and roles outlive its lease. The node stops them, and the others reassign them, that much
+     * later, so the margin between the two timeouts holds for them too.
+     */
+    public static final long WORK_GRACE_MS = 1_500;
+
     public LeaseTimes {
         if (heartbeatInterval < 1 || selfFenceTimeout <= heartbeatInterval || sessionTimeout <= selfFenceTimeout) {
             throw new IllegalArgumentException("invalid lease times: heartbeat interval " + heartbeatInterval

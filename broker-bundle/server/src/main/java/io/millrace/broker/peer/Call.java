@@ -23,7 +23,9 @@ public enum Call {
     /** Asks where the node's logs of some offline partitions end. Sent from metadata version 1 on. */
     LOG_INFO(7),
     /** Asks for the size of the node's logs and its free space. Sent from metadata version 3 on. */
-    DISK_USAGE(21);
+    DISK_USAGE(21),
+    /** Asks for the replicas, moves and decommissions that the node sees making no progress. */
+    STALLS(22);
 
     private static final Call[] ALL = values();
     private final byte number;

@@ -33,7 +33,20 @@ public final class CallServer {
     private CallServer() {}
 
     /** Serves the connection until it closes. */
-    public static void serve(Hello from, PeerStream stream, Service service) throws IOException {
+    public static void serve(Hello from, PeerStream stream, Service service) throws InterruptedException {
+        PeerThreads.start("calls from node " + from.node(), () -> {
+                    try {
+                        read(from, stream, service);
+                    } catch (IOException e) {
+                        LOG.debug("node {} disconnected: {}", from.node(), e.toString());
+                    } catch (RuntimeException e) {
+                        LOG.error("cannot process a message of node {}, closing the connection", from.node(), e);
+                    }
+                })
+                .join();
+    }
+
+    private static void read(Hello from, PeerStream stream, Service service) throws IOException {
         while (true) {
             ByteBuffer frame = stream.read();
             long id = frame.getLong();

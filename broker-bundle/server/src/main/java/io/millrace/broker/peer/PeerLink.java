@@ -46,7 +46,7 @@ final class PeerLink implements AutoCloseable {
         this.address = address;
         this.hello = hello;
         this.authenticator = authenticator;
-        Thread.ofVirtual().name("link to node at " + address).start(this::run);
+        PeerThreads.start("link to node at " + address, this::run);
     }
 
     /** Closes another connection to the same node when the node stops responding to keep-alive probes. */
@@ -104,7 +104,7 @@ final class PeerLink implements AutoCloseable {
                         PeerLinks.parse(address), hello.get(), authenticator, oldestVersion.getAsInt());
                 stream = open;
                 PeerStream reading = open;
-                Thread.ofVirtual().name("responses from node at " + address).start(() -> read(reading));
+                PeerThreads.start("responses from node at " + address, () -> read(reading));
                 keepAlive.watch(reading);
             }
             open.write(next.frame);

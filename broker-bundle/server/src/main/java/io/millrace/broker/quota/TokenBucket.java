@@ -26,6 +26,10 @@ public final class TokenBucket {
         fill(now);
     }
 
+    public double perSecond() {
+        return perSecond;
+    }
+
     public boolean isOverdrawn(long now) {
         fill(now);
         return tokens < 0;

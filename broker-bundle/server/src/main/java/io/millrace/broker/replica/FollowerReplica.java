@@ -139,6 +139,10 @@ final class FollowerReplica {
                     highWatermark - 1,
                     leaderEpoch,
                     copies);
+            if (log.config().compacted() && log.segments() > 1) {
+                // Compaction may have removed earlier records for the sake of these, and the leader still has them.
+                log.replica().markDamaged(log.startOffset());
+            }
         }
         log.truncateTo(offset);
     }

@@ -4,9 +4,11 @@ import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.follow.CommitTracker;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -33,6 +35,9 @@ final class LeaderReplica implements CommitTracker {
     private final PartitionLog log;
     private final LongSupplier clock;
     private final Set<Listener> followers = new CopyOnWriteArraySet<>();
+    /** Why the log could not be read for a follower, by node id. */
+    private final Map<Integer, String> readErrors = new ConcurrentHashMap<>();
+
     private final Runnable logListener = this::onStored;
     private final ReentrantLock lock = new ReentrantLock();
     /** Guarded by {@link #lock}. */
@@ -103,6 +108,19 @@ final class LeaderReplica implements CommitTracker {
         } finally {
             lock.unlock();
         }
+    }
+
+    Optional<String> readError(int follower) {
+        return Optional.ofNullable(readErrors.get(follower));
+    }
+
+    /** Returns whether the read before this one had worked. */
+    boolean setReadError(int follower, String error) {
+        return readErrors.put(follower, error) == null;
+    }
+
+    void clearReadError(int follower) {
+        readErrors.remove(follower);
     }
 
     void removeListener(Listener follower) {

@@ -51,6 +51,11 @@ final class MoveThrottle {
                 : 0;
     }
 
+    /** Returns the follower's part of the rate; infinity if it is not throttled. */
+    synchronized double bytesPerSecond(PartitionId partition, int follower, long now) {
+        return isThrottled(partition, follower) ? bucket(follower, now).perSecond() : Double.POSITIVE_INFINITY;
+    }
+
     synchronized void recordSent(PartitionId partition, int follower, int bytes, LongSupplier logBytes, long now) {
         if (!isThrottled(partition, follower)) {
             return;

@@ -1,61 +1,36 @@
 package io.millrace.broker.replica;
 
 import io.millrace.broker.control.ReplicaLogInfo;
-import io.millrace.broker.log.PartitionLog;
-import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.Images;
-import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.ReplicaRoles;
-import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerStream;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Manages this node's replicas in a cluster, as leader or follower. The counterpart of Kafka's ReplicaManager. */
-public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
+/**
+ * Runs the threads and connections of this node's {@link HostedReplicas} in a cluster. Together they are the
+ * counterpart of Kafka's ReplicaManager.
+ */
+public final class ReplicaManager implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
-    /** How long a follower may lag before an ISR shrink removes it; Kafka's {@code replica.lag.time.max.ms}. */
+    /** Kafka's {@code replica.lag.time.max.ms}. */
     private static final long MAX_LAG_MS = 10_000;
 
-    private final int self;
     private final Dialer dialer;
+    private final HostedReplicas replicas;
     private final IsrUpdater isrUpdater;
     private final ReplicationThrottle throttle;
     private final MoveThrottle moveThrottle;
-    private final Map<PartitionId, LeaderReplica> leaderReplicas = new ConcurrentHashMap<>();
     private final ReplicaRepair repair;
     private final Scrubber scrubber;
-    private final Map<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
-    /** The logs that have replicas on other nodes. */
-    private final Map<PartitionId, PartitionLog> replicated = new ConcurrentHashMap<>();
-    /** The logs of partitions without a leader. */
-    private final Map<PartitionId, Supplier<ReplicaLogInfo>> offline = new ConcurrentHashMap<>();
-
-    private final Map<PartitionId, FollowerReplica> followerReplicas = new ConcurrentHashMap<>();
     private final Map<PartitionId, ReplicaReceiver> receivers = new ConcurrentHashMap<>();
-    /** Confined to the thread that assigns roles, as are the following fields. */
-    private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
-
-    private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
-    /** Logs that this process has found in sync, or has truncated for a repair. */
-    private final Set<PartitionId> upToDate = new HashSet<>();
-
     private final Map<Integer, ReplicaReceiver> receiversByLeader = new ConcurrentHashMap<>();
 
     /** Connects to the leaders that this node follows. */
@@ -72,227 +47,42 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
      */
     public ReplicaManager(
             int self, Images images, Dialer dialer, LongSupplier scrubBytesPerSecond, LongSupplier moveBytesPerSecond) {
-        this.self = self;
         this.dialer = dialer;
+        this.replicas =
+                new HostedReplicas(self, new Threads(), MAX_LAG_MS, ReplicaManager::now, InstantSource.system());
         this.throttle = new ReplicationThrottle(self, images::image);
         this.moveThrottle = new MoveThrottle(self, images::image, moveBytesPerSecond);
-        this.isrUpdater = new IsrUpdater(self, images, leaderReplicas::values);
-        this.repair = new ReplicaRepair(self, images, logs.values());
-        this.scrubber = new Scrubber(() -> List.copyOf(replicated.values()), scrubBytesPerSecond);
+        this.isrUpdater = new IsrUpdater(self, images, replicas::leaders);
+        this.repair = new ReplicaRepair(self, images, replicas.logs());
+        this.scrubber = new Scrubber(replicas::replicatedLogs, scrubBytesPerSecond);
     }
 
     private static long now() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    @Override
-    public void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic) {
-        PartitionId id = id(log, topic);
-        PartitionAssignment assigned = PartitionAssignment.of(image, topic, id.index());
-        applyAssignment(id, log, image, assigned.state());
-        LeaderReplica previous = leaderReplicas.get(id);
-        if (previous != null && previous.leaderEpoch() == assigned.state().leaderEpoch()) {
-            previous.update(assigned);
-            return;
-        }
-        endLeadership(id);
-        stopFollowing(id);
-        leaderReplicas.put(
-                id,
-                LeaderReplica.begin(self, id, assigned, log, highWatermark(id, log), MAX_LAG_MS, ReplicaManager::now));
-    }
-
-    @Override
-    public void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic) {
-        PartitionId id = id(log, topic);
-        PartitionState state = image.partition(topic, id.index());
-        applyAssignment(id, log, image, state);
-        endLeadership(id);
-        FollowerReplica previous = followerReplicas.get(id);
-        if (previous != null && previous.leaderEpoch() == state.leaderEpoch() && state.hasLeader()) {
-            if (upToDate.contains(id)) {
-                previous.setMayMissTombstones(false);
-            }
-            return;
-        }
-        stopFollowing(id);
-        if (!log.isOnline()) {
-            // The leader gets no fetches from this replica and removes it from the ISR.
-            return;
-        }
-        log.follow(highWatermark(id, log));
-        if (!state.hasLeader()) {
-            long known = highWatermark(id, log);
-            // Only what is on stable storage may win an election.
-            log.requestDurable();
-            offline.put(
-                    id,
-                    () -> log.isOnline() && log.storedOffset() == log.endOffset()
-                            ? LogDescription.of(log, state.leaderEpoch(), known)
-                            : null);
-        } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
-            FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log));
-            next.setMayMissTombstones(!upToDate.contains(id) && mayHaveMissedTombstones(log));
-            ReplicaReceiver receiver =
-                    receiversByLeader.computeIfAbsent(state.leader(), node -> new ReplicaReceiver(node, dialer));
-            followerReplicas.put(id, next);
-            receivers.put(id, receiver);
-            receiver.add(next);
-        }
-    }
-
-    /** Applies the part of an assignment that is the same for leaders and followers. */
-    private void applyAssignment(PartitionId id, PartitionLog log, ClusterImage image, PartitionState state) {
-        offline.remove(id);
-        if (!log.isOnline()) {
-            return;
-        }
-        if (logs.put(id, log) != log) {
-            log.replica().onDamage(repair::wake);
-        }
-        if (state.replicas().size() > 1) {
-            replicated.put(id, log);
-            scrubber.start();
-        } else {
-            replicated.remove(id);
-        }
-        // The replacement for an unregistered node copies the log from the start, so it needs no tombstones.
-        log.replica()
-                .retainTombstones(state.replicas().stream()
-                        .anyMatch(node -> !state.isr().contains(node)
-                                && image.nodes().node(node).isPresent()));
-        if (state.isr().contains(self)) {
-            upToDate.add(id);
-            log.replica().repaired();
-        }
-        if (ReplicaRepair.isDamaged(log) && state.presumedComplete().contains(self)) {
-            repair.wake();
-        }
-    }
-
-    private long highWatermark(PartitionId id, PartitionLog log) {
-        if (!log.isOnline()) {
-            return 0;
-        }
-        Long known = highWatermarks.get(id);
-        return Math.clamp(
-                known != null ? known : log.replica().checkpointedHighWatermark(), log.startOffset(), log.endOffset());
-    }
-
-    /**
-     * Must run before the first acknowledgement to a new leader, which never lowers a follower's progress.
-     *
-     * @return false if the log cannot follow now
-     */
-    private boolean truncateDamage(PartitionId id, PartitionLog log) {
-        try {
-            if (ReplicaRepair.isDamaged(log)) {
-                log.replica().truncateDamage();
-                upToDate.add(id);
-            }
-            return true;
-        } catch (KafkaException e) {
-            LOG.error(
-                    "{}: cannot start the repair of this replica, will retry: {}",
-                    log.topicPartition(),
-                    e.getMessage());
-            repair.wake();
-            return false;
-        }
-    }
-
-    private static boolean mayHaveMissedTombstones(PartitionLog log) {
-        if (!log.config().compacted() || log.endOffset() == log.startOffset()) {
-            return false;
-        }
-        try {
-            long newest = log.maxTimestamp().map(found -> found.timestamp).orElse(0L);
-            return MissedTombstones.mayHaveExpired(
-                    newest, Long.parseLong(log.config().get("delete.retention.ms")), System.currentTimeMillis());
-        } catch (KafkaException _) {
-            return true;
-        }
+    public ReplicaRoles roles() {
+        return replicas;
     }
 
     /** Describes this node's logs of those partitions that it knows to have no leader. */
     public Map<PartitionId, ReplicaLogInfo> describe(List<PartitionId> partitions) {
-        Map<PartitionId, ReplicaLogInfo> described = new HashMap<>();
-        for (PartitionId partition : partitions) {
-            ReplicaLogInfo log = offline.getOrDefault(partition, () -> null).get();
-            if (log != null) {
-                described.put(partition, log);
-            }
-        }
-        return described;
+        return replicas.describe(partitions);
     }
 
-    @Override
-    public void stopReplica(TopicPartition partition) {
-        PartitionId id = ids.remove(partition);
-        if (id != null) {
-            endLeadership(id);
-            stopFollowing(id);
-            highWatermarks.remove(id);
-            logs.remove(id);
-            replicated.remove(id);
-            offline.remove(id);
-            upToDate.remove(id);
-        }
+    /** Returns why this node cannot copy the partition from its leader; empty if the last attempt worked. */
+    public Optional<String> receiveError(PartitionId partition) {
+        return Optional.ofNullable(receivers.get(partition)).flatMap(receiver -> receiver.lastError(partition));
     }
 
-    @Override
-    public CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset) {
-        LeaderReplica leader = leaderReplicas.get(
-                new PartitionId(log.topicId(), log.topicPartition().partition()));
-        return leader == null
-                ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
-                : leader.deleted(offset);
-    }
-
-    @Override
-    public boolean serveConsumers(PartitionLog log, int leaderEpoch) {
-        PartitionId id = new PartitionId(log.topicId(), log.topicPartition().partition());
-        FollowerReplica follower = followerReplicas.get(id);
-        ReplicaReceiver receiver = receivers.get(id);
-        if (follower == null || receiver == null || follower.leaderEpoch() != leaderEpoch) {
-            return false;
-        }
-        if (follower.markHasConsumers()) {
-            receiver.scheduleAck(id);
-        }
-        return follower.isReadable();
-    }
-
-    @Override
-    public boolean followerRetains(PartitionLog log, int follower, long offset) {
-        LeaderReplica leader = leaderReplicas.get(
-                new PartitionId(log.topicId(), log.topicPartition().partition()));
-        return leader != null && leader.followerLogStartOffset(follower) <= offset;
-    }
-
-    private PartitionId id(PartitionLog log, TopicImage topic) {
-        return ids.computeIfAbsent(
-                log.topicPartition(), partition -> new PartitionId(topic.id(), partition.partition()));
-    }
-
-    private void endLeadership(PartitionId id) {
-        LeaderReplica previous = leaderReplicas.remove(id);
-        if (previous != null) {
-            highWatermarks.put(id, previous.end());
-        }
-    }
-
-    private void stopFollowing(PartitionId id) {
-        FollowerReplica previous = followerReplicas.remove(id);
-        if (previous != null) {
-            receivers.remove(id).remove(previous);
-            highWatermarks.put(id, previous.highWatermark());
-        }
+    /** Returns why this node cannot read the partition for a follower; empty if the last attempt worked. */
+    public Optional<String> sendError(PartitionId partition, int follower) {
+        return Optional.ofNullable(replicas.leader(partition)).flatMap(leader -> leader.readError(follower));
     }
 
     /** Replicates to a follower until the connection closes. */
     public void replicateTo(Hello follower, PeerStream stream) throws InterruptedException {
-        new ReplicaSender(follower, stream, leaderReplicas::get, throttle, moveThrottle).serve();
+        new ReplicaSender(follower, stream, replicas::leader, throttle, moveThrottle).serve();
     }
 
     @Override
@@ -301,5 +91,39 @@ public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
         repair.close();
         scrubber.close();
         receiversByLeader.values().forEach(ReplicaReceiver::close);
+    }
+
+    private final class Threads implements HostedReplicas.Workers {
+
+        @Override
+        public void startFollowing(FollowerReplica replica, int leader) {
+            ReplicaReceiver receiver =
+                    receiversByLeader.computeIfAbsent(leader, node -> new ReplicaReceiver(node, dialer));
+            receivers.put(replica.id(), receiver);
+            receiver.add(replica);
+        }
+
+        @Override
+        public void stopFollowing(FollowerReplica replica) {
+            receivers.remove(replica.id()).remove(replica);
+        }
+
+        @Override
+        public void acknowledge(PartitionId partition) {
+            ReplicaReceiver receiver = receivers.get(partition);
+            if (receiver != null) {
+                receiver.scheduleAck(partition);
+            }
+        }
+
+        @Override
+        public void onDamage() {
+            repair.wake();
+        }
+
+        @Override
+        public void onReplicated() {
+            scrubber.start();
+        }
     }
 }

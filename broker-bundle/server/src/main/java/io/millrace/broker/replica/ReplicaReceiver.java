@@ -2,15 +2,17 @@ package io.millrace.broker.replica;
 
 import io.millrace.broker.peer.FrameBuffer;
 import io.millrace.broker.peer.PeerStream;
+import io.millrace.broker.peer.PeerThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
@@ -30,8 +32,10 @@ final class ReplicaReceiver implements AutoCloseable {
 
     private final int leader;
     private final ReplicaManager.Dialer dialer;
-    /** Partitions that failed to apply the last request. Confined to the receiver thread. */
-    private final Set<PartitionId> failing = new HashSet<>();
+    /** The errors of the partitions that failed to apply the last request. */
+    private final Map<PartitionId, String> errors = new ConcurrentHashMap<>();
+    /** Why the last connection ended; null from the first request of the next one on. */
+    private volatile String connectionError;
     /** Held while an acknowledgement is built and written, so that an older one cannot overtake a newer one. */
     private final Object ackLock = new Object();
     /** The receiver thread while it applies a request. It acknowledges afterwards, so it wakes no other thread. */
@@ -50,8 +54,8 @@ final class ReplicaReceiver implements AutoCloseable {
     ReplicaReceiver(int leader, ReplicaManager.Dialer dialer) {
         this.leader = leader;
         this.dialer = dialer;
-        ReplicationThreads.start("replica receiver from node " + leader, this::receive);
-        ReplicationThreads.start("replica acks to node " + leader, this::sendAcks);
+        PeerThreads.start("replica receiver from node " + leader, this::receive);
+        PeerThreads.start("replica acks to node " + leader, this::sendAcks);
     }
 
     synchronized void add(FollowerReplica partition) {
@@ -73,8 +77,13 @@ final class ReplicaReceiver implements AutoCloseable {
             scheduleAck(partition.id());
         }
         synchronized (partition) {
-            LOG.trace("{}: stopped following", partition.log().topicPartition());
+            errors.remove(partition.id());
         }
+    }
+
+    /** Returns empty if the last attempt to copy the partition worked. */
+    Optional<String> lastError(PartitionId partition) {
+        return Optional.ofNullable(errors.getOrDefault(partition, connectionError));
     }
 
     synchronized boolean isEmpty() {
@@ -99,12 +108,17 @@ final class ReplicaReceiver implements AutoCloseable {
                     } finally {
                         applying = null;
                     }
+                    if (connectionError != null) {
+                        connectionError = null;
+                    }
                     acknowledge();
                 }
             } catch (IOException e) {
+                connectionError = "the connection to the leader failed: " + e;
                 LOG.debug("replication from leader {} disconnected: {}", leader, e.toString());
                 pause();
             } catch (RuntimeException e) {
+                connectionError = e.toString();
                 LOG.error("replication from leader {} failed, reconnecting", leader, e);
                 pause();
             }
@@ -161,9 +175,9 @@ final class ReplicaReceiver implements AutoCloseable {
                     awaited.add(partition);
                 }
                 done.add(part.partition());
-                failing.remove(part.partition());
+                errors.remove(part.partition());
             } catch (KafkaException e) {
-                if (failing.add(part.partition())) {
+                if (errors.put(part.partition(), String.valueOf(e.getMessage())) == null) {
                     LOG.warn(
                             "{}: cannot replicate from leader {}, will retry: {}",
                             partition.log().topicPartition(),

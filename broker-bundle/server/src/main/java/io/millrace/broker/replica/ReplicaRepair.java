@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes this node's damaged replicas out of the ISR. That starts a new leader epoch, in which {@link ReplicaManager}
+ * Takes this node's damaged replicas out of the ISR. That starts a new leader epoch, in which {@link HostedReplicas}
  * truncates
  * the log to before the damage and follows the leader from there.
  */

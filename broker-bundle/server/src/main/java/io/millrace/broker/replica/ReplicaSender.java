@@ -1,9 +1,8 @@
 package io.millrace.broker.replica;
 
-import io.millrace.broker.log.PartitionLog;
-import io.millrace.broker.log.ReplicaReads;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerStream;
+import io.millrace.broker.peer.PeerThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,14 +12,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.Records;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +43,7 @@ final class ReplicaSender {
     private record Prepared(ReplicateRequest request, List<Records> records, int bytes) {}
 
     private final Hello follower;
+    private final FollowerSession session;
     private final PeerStream stream;
     private final Function<PartitionId, LeaderReplica> leaders;
     private final ReplicationThrottle throttle;
@@ -53,10 +51,8 @@ final class ReplicaSender {
     private final LeaderReplica.Listener listener = this::onUpdate;
     /** Partitions with a scheduled throttle check. Without this set, each append would start another waiting thread. */
     private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
-    /** Partitions with an update that is not urgent. Confined to the sender thread, as are the next three fields. */
+    /** Partitions with an update that is not urgent. Confined to the sender thread, as are the next two fields. */
     private final Set<PartitionId> pendingUpdates = new HashSet<>();
-    /** The offset from which records were last sent. */
-    private final Map<PartitionId, Long> sentFrom = new HashMap<>();
 
     private long lastUpdateAt = now();
     private boolean isUpdateDue;
@@ -77,6 +73,7 @@ final class ReplicaSender {
             ReplicationThrottle throttle,
             MoveThrottle moveThrottle) {
         this.follower = follower;
+        this.session = new FollowerSession(follower.node(), follower.nodeEpoch());
         this.stream = stream;
         this.leaders = leaders;
         this.throttle = throttle;
@@ -86,8 +83,8 @@ final class ReplicaSender {
     /** Blocks until the connection closes. */
     void serve() throws InterruptedException {
         try {
-            ReplicationThreads.start("replica sender to node " + follower.node(), this::send);
-            ReplicationThreads.start("replica acks from node " + follower.node(), this::readAcks)
+            PeerThreads.start("replica sender to node " + follower.node(), this::send);
+            PeerThreads.start("replica acks from node " + follower.node(), this::readAcks)
                     .join();
         } finally {
             close();
@@ -143,28 +140,7 @@ final class ReplicaSender {
         if (progress.hasConsumers()) {
             leader.announceHighWatermarks();
         }
-        try {
-            if (diverging(leader.log(), position) == null
-                    && position.offset() <= leader.log().endOffset()) {
-                leader.fetched(
-                        new FollowerFetch(
-                                follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()),
-                        progress.logStartOffset());
-            }
-        } catch (ApiException e) {
-            LOG.debug("{}: {}", leader.log().topicPartition(), e.getMessage());
-        }
-    }
-
-    private static EpochEnd diverging(PartitionLog log, FetchPosition position) {
-        if (position.lastEpoch() < 0) {
-            // An empty log that starts after the leader's log end offset, as after an unclean leader election.
-            return position.offset() > log.endOffset() ? new EpochEnd(log.leaderEpoch(), log.endOffset()) : null;
-        }
-        PartitionLog.EpochEnd end = log.endOfEpoch(position.lastEpoch());
-        return EpochEnd.diverging(
-                        new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset())
-                .orElse(null);
+        session.recordProgress(leader, progress);
     }
 
     private synchronized void onUpdate(PartitionId partition, boolean urgent) {
@@ -281,10 +257,12 @@ final class ReplicaSender {
                 continue;
             }
             try {
-                Records records = records(entry.getKey(), leader.log(), position);
-                EpochEnd diverging = diverging(leader.log(), position);
-                FetchResult result = leader.fetchResult(diverging);
-                boolean hasRecords = diverging == null && records.sizeInBytes() > 0;
+                FollowerSession.Response response =
+                        session.read(entry.getKey(), leader, position, maxBytes(entry.getKey()));
+                leader.clearReadError(follower.node());
+                Records records = response.records();
+                FetchResult result = response.result();
+                boolean hasRecords = records.sizeInBytes() > 0;
                 boolean shouldSend = hasRecords || cursor.isUrgent(result) || isUpdateDue && cursor.hasUpdate(result);
                 // A partition that is sent is checked again when its acknowledgement arrives.
                 if (!shouldSend && !cursor.isSettled(result)) {
@@ -292,10 +270,8 @@ final class ReplicaSender {
                 }
                 if (shouldSend) {
                     markSent(entry.getKey(), result);
-                    parts.add(new ReplicateRequest.Part(
-                            entry.getKey(), position, result, hasRecords ? records.sizeInBytes() : 0));
+                    parts.add(new ReplicateRequest.Part(entry.getKey(), position, result, records.sizeInBytes()));
                     if (hasRecords) {
-                        verifyIfRepeated(entry.getKey(), leader.log(), position.offset());
                         all.add(records);
                         bytes += records.sizeInBytes();
                         throttle.recordSent(entry.getKey(), follower.node(), records.sizeInBytes(), now());
@@ -303,12 +279,15 @@ final class ReplicaSender {
                                 entry.getKey(), follower.node(), records.sizeInBytes(), leader.log()::size, now());
                     }
                 }
-            } catch (ApiException e) {
-                LOG.warn(
-                        "{}: cannot replicate to node {}: {}",
-                        leader.log().topicPartition(),
-                        follower.node(),
-                        e.getMessage());
+            } catch (KafkaException e) {
+                if (leader.setReadError(follower.node(), String.valueOf(e.getMessage()))) {
+                    LOG.warn(
+                            "{}: cannot replicate to node {}, will retry: {}",
+                            leader.log().topicPartition(),
+                            follower.node(),
+                            e.getMessage());
+                }
+                pendingUpdates.add(entry.getKey());
             }
         }
         return new Prepared(new ReplicateRequest(sentSequence + 1, parts), all, bytes);
@@ -321,15 +300,13 @@ final class ReplicaSender {
         return Math.max(isExempt ? 0 : moveDelayMs, throttle.delayMs(partition, follower.node(), now()));
     }
 
-    /**
-     * A follower that requests the same offset again may have found a bad CRC. The leader otherwise checks each CRC
-     * only once after a start.
-     */
-    private void verifyIfRepeated(PartitionId partition, PartitionLog log, long offset) {
-        Long previous = sentFrom.put(partition, offset);
-        if (previous != null && previous == offset) {
-            log.replica().verify(offset, MAX_PARTITION_BYTES);
-        }
+    /** A throttled replica gets one second's worth at a time, so that it advances steadily and does not look stalled. */
+    private int maxBytes(PartitionId partition) {
+        long now = now();
+        double rate = Math.min(
+                throttle.bytesPerSecond(partition, follower.node(), now),
+                moveThrottle.bytesPerSecond(partition, follower.node(), now));
+        return (int) Math.clamp(rate, 1, MAX_PARTITION_BYTES);
     }
 
     private static long now() {
@@ -346,19 +323,6 @@ final class ReplicaSender {
 
     private synchronized void markSent(PartitionId partition, FetchResult result) {
         cursors.computeIfPresent(partition, (_, cursor) -> cursor.afterSending(result));
-    }
-
-    private Records records(PartitionId partition, PartitionLog log, FetchPosition position) {
-        long end = log.endOffset();
-        if (position.offset() < log.startOffset() || position.offset() >= end) {
-            return MemoryRecords.EMPTY;
-        }
-        // Other logs are spared the extra read until a follower rejects one: they may have been compacted once.
-        boolean mayHavePlaceholders =
-                log.config().compacted() || Objects.equals(sentFrom.get(partition), position.offset());
-        return mayHavePlaceholders
-                ? ReplicaReads.skippingPlaceholders(log, position.offset(), MAX_PARTITION_BYTES, end)
-                : log.read(position.offset(), MAX_PARTITION_BYTES, end, true);
     }
 
     private void close() {

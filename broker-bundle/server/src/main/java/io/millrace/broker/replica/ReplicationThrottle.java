@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -53,6 +54,19 @@ final class ReplicationThrottle {
                 bucket(partition, Side.FOLLOWER, follower, follower, follower, now)
                         .map(bucket -> bucket.debtMillis(now))
                         .orElse(0L));
+    }
+
+    /** Returns the lower of the two rates; infinity if the follower is not throttled. */
+    synchronized double bytesPerSecond(PartitionId partition, int follower, long now) {
+        if (buckets.isEmpty()) {
+            return Double.POSITIVE_INFINITY;
+        }
+        return Stream.concat(
+                        bucket(partition, Side.LEADER, self, self, follower, now).stream(),
+                        bucket(partition, Side.FOLLOWER, follower, follower, follower, now).stream())
+                .mapToDouble(TokenBucket::perSecond)
+                .min()
+                .orElse(Double.POSITIVE_INFINITY);
     }
 
     synchronized void recordSent(PartitionId partition, int follower, int bytes, long now) {

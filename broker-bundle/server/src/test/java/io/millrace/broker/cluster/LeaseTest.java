@@ -9,11 +9,12 @@ class LeaseTest {
 
     private long now;
     private int changes;
+    private boolean isFenced;
     private Runnable duringHeartbeat = () -> {};
     private final Lease lease = new Lease(
             () -> {
                 duringHeartbeat.run();
-                return false;
+                return this.isFenced;
             },
             LeaseTimes.DEFAULT,
             () -> changes++,
@@ -36,5 +37,21 @@ class LeaseTest {
         duringHeartbeat = () -> {};
         lease.renew();
         assertThat(changes).as("no notification while the lease stays valid").isEqualTo(2);
+    }
+
+    @Test
+    void theGracePeriodOutlastsTheLeaseAndItsEndIsAnnounced() throws InterruptedException {
+        lease.renew();
+        isFenced = true;
+        now = LeaseTimes.DEFAULT.selfFenceTimeout() + LeaseTimes.WORK_GRACE_MS - 1;
+        lease.renew();
+        assertThat(lease.isValid()).isFalse();
+        assertThat(lease.isWithinGrace()).isTrue();
+        assertThat(changes).isEqualTo(2);
+
+        now++;
+        lease.renew();
+        assertThat(lease.isWithinGrace()).isFalse();
+        assertThat(changes).isEqualTo(3);
     }
 }

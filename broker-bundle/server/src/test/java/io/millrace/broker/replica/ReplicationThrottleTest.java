@@ -52,6 +52,15 @@ class ReplicationThrottleTest {
     }
 
     @Test
+    void onlyThrottledFollowersHaveARate() {
+        throttled("follower", "0:3", "", 1_000);
+        assertThat(throttle.delayMs(MOVED, 3, 0)).isZero();
+        assertThat(throttle.bytesPerSecond(MOVED, 3, 0)).isEqualTo(1_000);
+        assertThat(throttle.bytesPerSecond(MOVED, 4, 0)).isInfinite();
+        assertThat(throttle.bytesPerSecond(OTHER, 3, 0)).isInfinite();
+    }
+
+    @Test
     void inSyncAndUnlistedReplicasAreNotThrottled() {
         throttled("leader", "0:1", "1", 1_000);
         throttle.recordSent(MOVED, 3, 3_000, 0);

@@ -47,6 +47,8 @@ class DecidingTest {
         "io.millrace.broker.cluster.AvailabilityRules",
         "io.millrace.broker.balance.Balancer",
         "io.millrace.broker.balance.ClusterReport",
+        "io.millrace.broker.balance.Stalls",
+        "io.millrace.broker.local.GracePeriods",
         "io.millrace.broker.balance.NodeHistory",
         "io.millrace.broker.control.Controller",
         "io.millrace.broker.control.LocalLease",

@@ -62,7 +62,8 @@ final class Clients {
         cluster.scheduler.schedule(
                 cluster.random.nextInt(3),
                 () -> target.run(process -> {
-                    SimulatedLeader leader = process.replicas[partition].asLeader();
+                    SimulatedLeader leader =
+                            process.machine.model().replicas[partition].asLeader();
                     if (leader != null) {
                         action.accept(leader);
                     }

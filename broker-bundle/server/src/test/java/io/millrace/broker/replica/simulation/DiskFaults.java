@@ -5,6 +5,7 @@ import io.millrace.broker.control.NodeRemoval;
 import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.PartitionState;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class DiskFaults {
 
-    private enum Kind {
+    enum Kind {
         RESTORE,
         SHORT_FILE,
         HOLE,
@@ -25,14 +26,14 @@ final class DiskFaults {
 
     private final SimulatedCluster cluster;
     private final Random random;
-    private final Machine.Backup[] backups;
+    private final Runnable[] backups;
     private Machine affected;
     private boolean stopped;
 
     DiskFaults(SimulatedCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
-        this.backups = new Machine.Backup[cluster.machines.size()];
+        this.backups = new Runnable[cluster.machines.size()];
     }
 
     void start() {
@@ -89,20 +90,15 @@ final class DiskFaults {
 
     private void damage(Machine machine, Kind kind) {
         int partition = random.nextInt(cluster.partitions());
-        SimulatedLog log = machine.logs[partition];
-        long offset = random.nextLong(Math.max(1, log.endOffset()));
-        cluster.trace(machine.id, "has the disk fault %s (partition %d, offset %d)", kind, partition, offset);
-        machine.hasUnreportedLoss = kind != Kind.FLIPPED_BIT;
-        switch (kind) {
-            case RESTORE -> machine.restore(backups[machine.id]);
-            case SHORT_FILE -> log.truncate(offset, true);
-            case HOLE -> log.corrupt(offset, true);
-            case FLIPPED_BIT -> log.corrupt(offset, false);
-            case UNREGISTER -> {
-                machine.loseDisk();
-                backups[machine.id] = null;
-                unregister(machine, machine.logDir, 10);
-            }
+        Optional<Runnable> damage = machine.storage.damage(kind, partition, random);
+        cluster.trace(machine.id, "has the disk fault %s (partition %d)", kind, partition);
+        machine.hasUnreportedLoss = kind != Kind.FLIPPED_BIT || damage.isEmpty();
+        if (kind == Kind.UNREGISTER) {
+            machine.loseDisk();
+            backups[machine.id] = null;
+            unregister(machine, machine.logDir, 10);
+        } else {
+            damage.orElse(backups[machine.id]).run();
         }
     }
 
@@ -140,7 +136,7 @@ final class DiskFaults {
         for (int partition = 0; affected != null && partition < cluster.partitions(); partition++) {
             PartitionState state = cluster.state(partition);
             boolean inSync = state.isr().size() == state.replicas().size();
-            if (!inSync || state.replicas().contains(affected.id) && affected.logs[partition].isCorrupt()) {
+            if (!inSync || state.replicas().contains(affected.id) && affected.storage.isCorrupt(partition)) {
                 return false;
             }
         }

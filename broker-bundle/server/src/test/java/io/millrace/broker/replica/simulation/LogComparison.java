@@ -27,8 +27,9 @@ final class LogComparison {
             cluster.network.send(
                     active.process.machine,
                     cluster.machines.get(node),
-                    remote -> remote.replicas[partition]
-                            .describe()
+                    remote -> remote.machine
+                            .storage
+                            .describe(partition)
                             .ifPresent(log -> active.process.reply(remote, () -> logs.put(node, log))));
         }
         active.process.schedule(WAIT_MS, () -> {

@@ -1,7 +1,5 @@
 package io.millrace.broker.replica.simulation;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
@@ -10,13 +8,12 @@ final class Machine {
 
     final int id;
     final SimulatedCluster cluster;
-    final SimulatedLog[] logs;
+    final NodeStorage storage;
     NodeProcess process;
     Uuid logDir;
     /** The epoch of the last registration, as stored in the data directory. */
     long epoch = -1;
 
-    DataDirectory directory;
     /** Whether it runs a release that knows no metadata version. */
     boolean hasOldRelease;
     /** The index up to which it has applied the metadata. */
@@ -28,15 +25,16 @@ final class Machine {
     private long slowUntil;
     private long metadataDelayedUntil;
 
-    Machine(int id, SimulatedCluster cluster, int partitions) {
+    Machine(int id, SimulatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
         this.logDir = cluster.uuid();
-        this.directory = new DataDirectory(partitions);
-        this.logs = new SimulatedLog[partitions];
-        for (int partition = 0; partition < partitions; partition++) {
-            logs[partition] = new SimulatedLog();
-        }
+        this.storage = cluster.dataPlane.storage(this);
+    }
+
+    /** Only with {@link ModelLogs}. */
+    ModelStorage model() {
+        return (ModelStorage) storage;
     }
 
     void run(Consumer<NodeProcess> action) {
@@ -54,7 +52,7 @@ final class Machine {
         if (isPaused()) {
             cluster.scheduler.schedule(pausedUntil - cluster.scheduler.now(), () -> run(target, action));
         } else {
-            action.run();
+            storage.run(action);
         }
     }
 
@@ -100,9 +98,9 @@ final class Machine {
     void start() {
         if (process == null) {
             hasOldRelease = cluster.startsOldRelease(this);
-            directory.open(logs);
             process = new NodeProcess(this);
             cluster.trace(id, "starts with metadata up to %d", applied);
+            storage.open(process);
             process.start();
         }
     }
@@ -111,64 +109,46 @@ final class Machine {
         if (process != null) {
             cluster.trace(id, "is killed");
             stop();
-            for (SimulatedLog log : logs) {
-                log.recover();
-            }
+            storage.kill();
         }
     }
 
     void shutDown() {
         if (process != null) {
-            kill();
-            cluster.trace(id, "has closed its logs");
-            directory.closeCleanly(logs);
+            cluster.trace(id, "shuts down");
+            stop();
+            storage.closeCleanly();
         }
     }
 
-    /** A copy of the data directory, whether the node runs or not. */
-    record Backup(Uuid logDir, DataDirectory directory, List<SimulatedLog> logs, long epoch, int applied) {}
-
-    Backup backUp() {
+    /** Copies the data directory, whether the node runs or not, and returns the action that restores the copy. */
+    Runnable backUp() {
         cluster.trace(id, "is backed up");
-        List<SimulatedLog> copies = new ArrayList<>();
-        for (SimulatedLog log : logs) {
-            copies.add(new SimulatedLog());
-            copies.getLast().restore(log);
-        }
-        return new Backup(logDir, directory.copy(), copies, epoch, applied);
-    }
-
-    void restore(Backup backup) {
-        logDir = backup.logDir;
-        directory = backup.directory.copy();
-        epoch = backup.epoch;
-        applied = backup.applied;
-        for (int partition = 0; partition < logs.length; partition++) {
-            logs[partition].restore(backup.logs.get(partition));
-        }
+        Runnable restoreFiles = storage.backUp();
+        Uuid savedLogDir = logDir;
+        long savedEpoch = epoch;
+        int savedApplied = applied;
+        return () -> {
+            logDir = savedLogDir;
+            epoch = savedEpoch;
+            applied = savedApplied;
+            restoreFiles.run();
+        };
     }
 
     void losePower() {
         cluster.trace(id, "loses power");
         stop();
-        for (int partition = 0; partition < logs.length; partition++) {
-            if (logs[partition].losePower(cluster.random)) {
-                cluster.history(partition).unsyncedLost();
-            }
-        }
+        storage.losePower();
     }
 
     void loseDisk() {
         cluster.trace(id, "loses its disk");
         stop();
-        for (SimulatedLog log : logs) {
-            log.clear();
-        }
+        storage.wipe();
         applied = 0;
         hasUnreportedLoss = true;
-        directory.closeCleanly(logs);
         if (cluster.defect != Defect.LOSS_NOT_REPORTED) {
-            directory = new DataDirectory(logs.length);
             epoch = -1;
             logDir = cluster.uuid();
         }

@@ -11,7 +11,7 @@ final class MonotonicHighWatermark implements Invariant {
     @Override
     public void check(SimulatedCluster cluster, int partition) {
         for (Machine machine : cluster.machines) {
-            Replica replica = machine.process == null ? null : machine.process.replicas[partition];
+            Replica replica = machine.process == null ? null : machine.model().replicas[partition];
             if (replica != null && replica.asLeader() != null) {
                 check(
                         machine,

@@ -40,6 +40,9 @@ final class Network {
 
     /** @param action runs on whichever process is running when the message arrives */
     void send(Machine from, Machine to, Consumer<NodeProcess> action) {
+        if (from.storage.hasCrashed()) {
+            return;
+        }
         if (from == to) {
             agenda.schedule(0, () -> to.run(action));
             return;

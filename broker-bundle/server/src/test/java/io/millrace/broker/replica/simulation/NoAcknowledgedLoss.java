@@ -27,7 +27,7 @@ final class NoAcknowledgedLoss implements Invariant {
         for (Machine machine : cluster.machines) {
             boolean mayLead = state.isr().contains(machine.id) || state.elr().contains(machine.id);
             if (mayLead && !machine.hasUnreportedLoss) {
-                check(machine, machine.logs[partition], history, partition);
+                check(machine, machine.model().logs[partition], history, partition);
             }
         }
     }

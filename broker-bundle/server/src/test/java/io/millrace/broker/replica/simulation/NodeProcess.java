@@ -21,7 +21,6 @@ final class NodeProcess {
 
     final Machine machine;
     final SimulatedCluster cluster;
-    final Replica[] replicas;
     private final Uuid incarnation;
     private SimulatedController controller;
     private LocalLease lease = LocalLease.NONE;
@@ -33,10 +32,6 @@ final class NodeProcess {
         this.cluster = machine.cluster;
         this.incarnation = cluster.uuid();
         this.applied = machine.applied;
-        this.replicas = new Replica[machine.logs.length];
-        for (int partition = 0; partition < replicas.length; partition++) {
-            replicas[partition] = new Replica(this, partition);
-        }
     }
 
     void start() {
@@ -88,9 +83,7 @@ final class NodeProcess {
                 throw new Violation(machine + " is registered, and its release cannot read metadata version "
                         + image.nodes().metadataVersion());
             }
-            for (Replica replica : replicas) {
-                replica.applyImage(image);
-            }
+            machine.storage.applyImage(image);
         }
     }
 
@@ -99,9 +92,7 @@ final class NodeProcess {
         if (leader >= 0 && cluster.network.reaches(leader, machine.id)) {
             apply(cluster.quorum.index());
         }
-        for (Replica replica : replicas) {
-            replica.tick();
-        }
+        machine.storage.tick();
         schedule(100, this::tick);
     }
 
@@ -136,7 +127,7 @@ final class NodeProcess {
 
     private Registration registration() {
         List<NodeImage.Address> addresses = List.of(new NodeImage.Address("cluster", "node-" + machine.id, 9094));
-        LogCondition kept = machine.directory.kept();
+        LogCondition kept = machine.storage.logCondition();
         if (machine.hasOldRelease) {
             return new Registration(
                     machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(), machine.epoch, kept);
@@ -150,7 +141,7 @@ final class NodeProcess {
                 Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST),
                 machine.epoch,
                 kept,
-                machine.directory.report(incarnation));
+                machine.storage.report(incarnation));
     }
 
     private void exit() {
@@ -163,7 +154,7 @@ final class NodeProcess {
             cluster.trace(machine.id, "is registered with epoch %d", assignedEpoch);
             epoch = assignedEpoch;
             machine.epoch = assignedEpoch;
-            machine.directory.registered(incarnation);
+            machine.storage.registered(incarnation);
             machine.hasUnreportedLoss = false;
             applyImage();
         }

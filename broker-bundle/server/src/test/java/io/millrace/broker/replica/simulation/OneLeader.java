@@ -12,7 +12,9 @@ final class OneLeader implements Invariant {
     public void check(SimulatedCluster cluster, int partition) {
         NodeProcess serving = null;
         for (Machine machine : cluster.machines) {
-            SimulatedLeader leading = machine.process == null ? null : machine.process.replicas[partition].asLeader();
+            SimulatedLeader leading = machine.process == null
+                    ? null
+                    : machine.model().replicas[partition].asLeader();
             if (leading == null) {
                 continue;
             }

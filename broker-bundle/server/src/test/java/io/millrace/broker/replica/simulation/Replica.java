@@ -42,7 +42,7 @@ final class Replica {
         this.process = process;
         this.partition = partition;
         this.cluster = process.cluster;
-        this.log = process.machine.logs[partition];
+        this.log = process.machine.model().logs[partition];
         this.isDamaged = log.hasHole() && cluster.defect != Defect.DAMAGE_IGNORED;
     }
 
@@ -82,7 +82,7 @@ final class Replica {
         if (wasReplica) {
             cluster.trace(process.machine.id, "deletes its log of %d", partition);
             log.clear();
-            process.machine.directory.checkpoint(partition, log);
+            process.machine.model().directory.checkpoint(partition, log);
             cluster.touch(partition);
         }
     }
@@ -134,7 +134,7 @@ final class Replica {
 
     void truncate(long offset, boolean journaled) {
         log.truncate(offset, journaled);
-        process.machine.directory.checkpoint(partition, log);
+        process.machine.model().directory.checkpoint(partition, log);
     }
 
     /** Empty unless it knows that the partition has no leader. */
@@ -194,7 +194,7 @@ final class Replica {
     void tick() {
         if (cluster.random.nextInt(20) == 0) {
             highWatermark();
-            process.machine.directory.checkpoint(partition, log);
+            process.machine.model().directory.checkpoint(partition, log);
             journal();
             // The scrubber.
             isDamaged = log.isCorrupt() && cluster.defect != Defect.DAMAGE_IGNORED;

@@ -13,7 +13,7 @@ final class ReplicasEqual implements Invariant {
     public void check(SimulatedCluster cluster, int partition) {
         for (Machine machine : cluster.machines) {
             if (machine.process != null) {
-                Replica replica = machine.process.replicas[partition];
+                Replica replica = machine.model().replicas[partition];
                 if (replica.asLeader() != null) {
                     compare(
                             cluster,
@@ -33,7 +33,9 @@ final class ReplicasEqual implements Invariant {
         }
         // This follows all comparisons: a record that is committed now was not yet when it replaced a lost one.
         for (Machine machine : cluster.machines) {
-            SimulatedLeader leading = machine.process == null ? null : machine.process.replicas[partition].asLeader();
+            SimulatedLeader leading = machine.process == null
+                    ? null
+                    : machine.model().replicas[partition].asLeader();
             // The last records of a leader that has handed over are compared only when its successor exposes them.
             if (leading != null
                     && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {

@@ -4,49 +4,64 @@ import io.millrace.testing.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
- * Runs the simulation. {@code ReplicationSimulation COUNT [DEFECT]} runs COUNT seeds, starting at {@code -Dseed}.
- * {@code ReplicationSimulation seed SEED [DEFECT]} runs one seed and prints every event.
+ * Runs the simulation. {@code ReplicationSimulation COUNT [MODE]} runs COUNT seeds, starting at {@code -Dseed}.
+ * {@code ReplicationSimulation seed SEED [MODE]} runs one seed and prints every event. The logs are real, unless MODE
+ * names a {@link Defect}, or {@code NONE}, for the model.
  */
 public final class ReplicationSimulation {
 
+    /** One run for each seed. */
+    interface Scenario {
+
+        /** @param trace receives one line per event; null for no trace */
+        SimulatedCluster create(long seed, List<String> trace);
+
+        /** Returns the violation, if there was one. */
+        default Optional<Violation> run(long seed, List<String> trace) {
+            try {
+                QuietLogging.run(create(seed, trace)::run);
+                return Optional.empty();
+            } catch (Violation e) {
+                return Optional.of(e);
+            }
+        }
+    }
+
+    static final Scenario REAL_LOGS = (seed, trace) -> new SimulatedCluster(seed, Defect.NONE, trace, RealLogs::new);
+
     private ReplicationSimulation() {}
 
-    /** @return the violation, if there was one */
-    static Optional<Violation> run(long seed, Defect defect, List<String> trace) {
-        try {
-            new SimulatedCluster(seed, defect, trace).run();
-            return Optional.empty();
-        } catch (Violation e) {
-            return Optional.of(e);
-        }
+    static Scenario modelLogs(Defect defect) {
+        return (seed, trace) -> new SimulatedCluster(seed, defect, trace, ModelLogs::new);
     }
 
     public static void main(String[] arguments) {
         boolean isSingleSeed = arguments[0].equals("seed");
-        Defect defect = arguments.length > (isSingleSeed ? 2 : 1)
-                ? Defect.valueOf(arguments[isSingleSeed ? 2 : 1])
-                : Defect.NONE;
+        int mode = isSingleSeed ? 2 : 1;
+        Scenario scenario = arguments.length > mode ? modelLogs(Defect.valueOf(arguments[mode])) : REAL_LOGS;
         if (isSingleSeed) {
             List<String> trace = new ArrayList<>();
-            Optional<Violation> violation = run(Long.parseLong(arguments[1]), defect, trace);
+            Optional<Violation> violation = scenario.run(Long.parseLong(arguments[1]), trace);
             trace.forEach(System.out::println);
-            System.out.println(violation.map(Throwable::getMessage).orElse("no violation"));
+            violation.ifPresentOrElse(
+                    found -> found.printStackTrace(System.out), () -> System.out.println("no violation"));
             return;
         }
         long first = Seed.get();
-        int found = 0;
         long start = System.nanoTime();
-        for (long seed = first; seed < first + Integer.parseInt(arguments[0]); seed++) {
-            Optional<Violation> violation = run(seed, defect, null);
-            if (violation.isPresent()) {
-                found++;
-                System.out.println("seed " + seed + ": " + violation.get().getMessage());
-            }
-        }
+        long failed = LongStream.range(first, first + Integer.parseInt(arguments[0]))
+                .parallel()
+                .filter(seed -> {
+                    Optional<Violation> violation = scenario.run(seed, null);
+                    violation.ifPresent(found -> System.out.println("seed " + seed + ": " + found.getMessage()));
+                    return violation.isPresent();
+                })
+                .count();
         System.out.printf(
                 "%d of %s seeds from %d on failed, %d s%n",
-                found, arguments[0], first, (System.nanoTime() - start) / 1_000_000_000);
+                failed, arguments[0], first, (System.nanoTime() - start) / 1_000_000_000);
     }
 }

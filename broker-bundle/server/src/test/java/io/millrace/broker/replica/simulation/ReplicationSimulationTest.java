@@ -17,27 +17,33 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Simulates one cluster with random faults per seed. {@code -Dseeds=100000} runs more seeds, {@code -Dseed=N} sets the
+ * Simulates one cluster with random faults per seed. {@code -Dseeds=10000} runs more seeds, {@code -Dseed=N} sets the
  * first.
  */
 @Tag(Suite.SEEDED)
 class ReplicationSimulationTest {
 
-    private static final int SEEDS = Seed.count(200);
     private static final int LAST_EVENTS = 80;
 
     private final long first = Seed.get();
 
     @Test
     void acknowledgedRecordsSurviveAndReplicasConverge() {
-        LongStream.range(first, first + SEEDS)
-                .parallel()
-                .filter(seed ->
-                        ReplicationSimulation.run(seed, Defect.NONE, null).isPresent())
+        assertClean(ReplicationSimulation.modelLogs(Defect.NONE), LongStream.range(first, first + Seed.count(200)));
+    }
+
+    @Test
+    void realLogsKeepWhatTheyMustThroughCompactionRetentionAndPowerLoss() {
+        assertClean(ReplicationSimulation.REAL_LOGS, LongStream.range(first, first + Seed.count(30)));
+    }
+
+    private static void assertClean(ReplicationSimulation.Scenario scenario, LongStream seeds) {
+        seeds.parallel()
+                .filter(seed -> scenario.run(seed, null).isPresent())
                 .findFirst()
                 .ifPresent(seed -> {
                     List<String> events = new ArrayList<>();
-                    Optional<Violation> violation = ReplicationSimulation.run(seed, Defect.NONE, events);
+                    Optional<Violation> violation = scenario.run(seed, events);
                     assertThat(violation)
                             .as(
                                     "seed %d, after %s",
@@ -60,8 +66,9 @@ class ReplicationSimulationTest {
         int within = Defect.RARE.contains(defect) ? 10_000 : 1_000;
         assertThat(LongStream.range(0, within)
                         .parallel()
-                        .anyMatch(seed ->
-                                ReplicationSimulation.run(seed, defect, null).isPresent()))
+                        .anyMatch(seed -> ReplicationSimulation.modelLogs(defect)
+                                .run(seed, null)
+                                .isPresent()))
                 .isTrue();
     }
 
@@ -69,7 +76,8 @@ class ReplicationSimulationTest {
     void theBalancerMovesReplicasDuringTheFaults() {
         Set<Reason> missing = EnumSet.of(Reason.HEALING, Reason.DECOMMISSION, Reason.REPLICA_COUNT);
         for (long seed = 0; seed < 400 && !missing.isEmpty(); seed++) {
-            SimulatedCluster cluster = new SimulatedCluster(seed, Defect.NONE, null);
+            SimulatedCluster cluster =
+                    ReplicationSimulation.modelLogs(Defect.NONE).create(seed, null);
             if (cluster.balancer != null) {
                 cluster.run();
                 missing.removeAll(cluster.balancer.reasons);
@@ -80,10 +88,13 @@ class ReplicationSimulationTest {
 
     @Test
     void aSeedAlwaysProducesTheSameTrace() {
-        List<String> once = new ArrayList<>();
-        List<String> again = new ArrayList<>();
-        ReplicationSimulation.run(first, Defect.NONE, once);
-        ReplicationSimulation.run(first, Defect.NONE, again);
-        assertThat(once).hasSizeGreaterThan(LAST_EVENTS).isEqualTo(again);
+        for (ReplicationSimulation.Scenario scenario :
+                List.of(ReplicationSimulation.modelLogs(Defect.NONE), ReplicationSimulation.REAL_LOGS)) {
+            List<String> once = new ArrayList<>();
+            List<String> again = new ArrayList<>();
+            scenario.run(first, once);
+            scenario.run(first, again);
+            assertThat(once).hasSizeGreaterThan(LAST_EVENTS).isEqualTo(again);
+        }
     }
 }

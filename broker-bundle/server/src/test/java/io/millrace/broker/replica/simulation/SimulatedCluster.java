@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -25,6 +26,7 @@ final class SimulatedCluster {
     final Scheduler scheduler = new Scheduler();
     final Random random;
     final Defect defect;
+    final DataPlane dataPlane;
     final Network network;
     final SimulatedQuorum quorum;
     final List<Machine> machines = new ArrayList<>();
@@ -36,14 +38,7 @@ final class SimulatedCluster {
 
     private final List<String> trace;
     private final List<ClientHistory> histories = new ArrayList<>();
-    private final List<Invariant> invariants = List.of(
-            new NoAcknowledgedLoss(),
-            new LeaderInIsr(),
-            new OneLeader(),
-            new ReplicasEqual(),
-            new MonotonicEpochs(),
-            new MonotonicHighWatermark());
-    private final Clients clients = new Clients(this);
+    private final List<Invariant> invariants;
     private final int minIsr;
     /** Null in runs without one. */
     private final Operator operator;
@@ -57,7 +52,7 @@ final class SimulatedCluster {
     private boolean quiet = true;
 
     /** @param trace receives one line per event; null for no trace */
-    SimulatedCluster(long seed, Defect defect, List<String> trace) {
+    SimulatedCluster(long seed, Defect defect, List<String> trace, Function<SimulatedCluster, DataPlane> logs) {
         // The first numbers of a Random hardly differ between neighbouring seeds.
         this.random = new Random(new SplittableRandom(seed).split().nextLong());
         this.defect = defect;
@@ -79,8 +74,10 @@ final class SimulatedCluster {
         for (int partition = 0; partition < partitions; partition++) {
             histories.add(new ClientHistory(partition));
         }
+        this.dataPlane = logs.apply(this);
+        this.invariants = dataPlane.invariants();
         for (int id = 0; id < nodes; id++) {
-            machines.add(new Machine(id, this, partitions));
+            machines.add(new Machine(id, this));
         }
         // With a single in-sync replica, a single disk fault loses records.
         if (minIsr > 1 && faultRandom.nextInt(4) > 0) {
@@ -90,6 +87,14 @@ final class SimulatedCluster {
 
     /** @throws Violation if an invariant does not hold, or if the replicas do not converge */
     void run() {
+        try {
+            runPhases();
+        } finally {
+            machines.forEach(machine -> machine.storage.kill());
+        }
+    }
+
+    private void runPhases() {
         machines.forEach(Machine::start);
         quorum.elect();
         quorum.check();
@@ -98,7 +103,7 @@ final class SimulatedCluster {
         runUntil(() -> state(0) != null, "the topic exists");
         quiet = false;
         Faults faults = new Faults(this);
-        clients.start();
+        dataPlane.startClients();
         faults.start();
         if (balancer != null) {
             balancer.start();
@@ -124,8 +129,9 @@ final class SimulatedCluster {
         machines.forEach(Machine::heal);
         long written = scheduler.now() + 1_000;
         while (step(written)) {}
-        clients.stop();
+        dataPlane.stopClients();
         runUntil(this::isConverged, "all replicas are equal and in sync");
+        dataPlane.checkFinalState();
     }
 
     private void createTopic() {
@@ -177,19 +183,9 @@ final class SimulatedCluster {
             if (state.replicas().size() < REPLICAS && (operator == null || hasDiskFaults())) {
                 return false;
             }
-            SimulatedLog first = machines.get(state.leader()).logs[partition];
-            for (int node : state.replicas()) {
-                if (machines.get(node).process == null
-                        || machines.get(node).logs[partition].isCorrupt()) {
-                    return false;
-                }
-                Replica replica = machines.get(node).process.replicas[partition];
-                long highWatermark = replica.asLeader() != null
-                        ? replica.asLeader().state().highWatermark()
-                        : replica.asFollower() != null ? replica.asFollower().highWatermark() : -1;
-                if (highWatermark != first.endOffset() || replica.log.endOffset() != highWatermark) {
-                    return false;
-                }
+            if (state.replicas().stream().anyMatch(node -> machines.get(node).process == null)
+                    || !dataPlane.isConverged(partition)) {
+                return false;
             }
         }
         return true;
@@ -200,7 +196,7 @@ final class SimulatedCluster {
         for (int partition = 0; partition < partitions(); partition++) {
             all.append("; ").append(state(partition));
             for (Machine machine : machines) {
-                all.append(", ").append(machine).append(" has ").append(machine.logs[partition].endOffset());
+                all.append(", ").append(machine).append(" has ").append(machine.storage.summary(partition));
             }
         }
         return all.toString();
@@ -218,6 +214,7 @@ final class SimulatedCluster {
     boolean startsOldRelease(Machine machine) {
         boolean first = scheduler.now() == 0;
         return mixedReleases
+                && dataPlane instanceof ModelLogs
                 && (first
                         ? machine.id > 0 && faultRandom.nextBoolean() || machine.id == 1
                         : !quiet && faultRandom.nextInt(4) == 0 && !machine.hasUnreportedLoss);

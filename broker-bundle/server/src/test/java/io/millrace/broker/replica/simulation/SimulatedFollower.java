@@ -65,7 +65,8 @@ final class SimulatedFollower {
         long epoch = self.epoch();
         long journaled = cluster.defect == Defect.JOURNALED_TOO_EARLY ? log.endOffset() : log.journaledEnd();
         cluster.network.send(self.machine, leader, remote -> {
-            SimulatedLeader leading = remote.replicas[replica.partition].asLeader();
+            SimulatedLeader leading =
+                    remote.machine.model().replicas[replica.partition].asLeader();
             if (leading != null) {
                 leading.fetched(self.machine.id, epoch, position, journaled, reader);
             }

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -112,6 +114,11 @@ class ClusterIT {
                         "early",
                         "--data",
                         directory.resolve("a").toString());
+                moveToNode3(first);
+                awaitStatus(
+                        List.of(first, second),
+                        "the stalled move to be reported",
+                        status -> status.path("health").toString().contains("it waits for the offline nodes [3]"));
                 deleteTopic(first);
                 createTopic(first);
                 try (Millrace third = Millrace.startOn(kafka, directory.resolve("c"))) {
@@ -131,6 +138,15 @@ class ClusterIT {
     private static void createTopic(Millrace node) throws ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap(), Map.of()))) {
             admin.createTopics(List.of(new NewTopic(TOPIC, Optional.of(3), Optional.empty())))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static void moveToNode3(Millrace node) throws ExecutionException, InterruptedException {
+        try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap(), Map.of()))) {
+            admin.alterPartitionReassignments(
+                            Map.of(new TopicPartition(TOPIC, 0), Optional.of(new NewPartitionReassignment(List.of(3)))))
                     .all()
                     .get();
         }

@@ -1,0 +1,98 @@
+package io.millrace.broker.replica;
+
+import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.ReplicaReads;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a leader does with its logs for one follower's connection. Has no threads and no socket. */
+final class FollowerSession {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerSession.class);
+
+    /** @param records empty if the follower has everything, or must truncate its log first */
+    record Response(FetchResult result, Records records) {}
+
+    private final int follower;
+    private final long nodeEpoch;
+    /** The offset from which records were last sent. */
+    private final Map<PartitionId, Long> sentFrom = new HashMap<>();
+
+    FollowerSession(int follower, long nodeEpoch) {
+        this.follower = follower;
+        this.nodeEpoch = nodeEpoch;
+    }
+
+    /** Records the follower's progress if its log is a prefix of the leader's. May be called by any thread. */
+    void recordProgress(LeaderReplica leader, ReplicateAck.Progress progress) {
+        FetchPosition position = progress.position();
+        try {
+            if (diverging(leader.log(), position) == null
+                    && position.offset() <= leader.log().endOffset()) {
+                leader.fetched(
+                        new FollowerFetch(follower, nodeEpoch, position.offset(), progress.journaled()),
+                        progress.logStartOffset());
+            }
+        } catch (ApiException e) {
+            LOG.debug("{}: {}", leader.log().topicPartition(), e.getMessage());
+        }
+    }
+
+    private static EpochEnd diverging(PartitionLog log, FetchPosition position) {
+        if (position.lastEpoch() < 0) {
+            // An empty log that starts after the leader's log end offset, as after an unclean leader election.
+            return position.offset() > log.endOffset() ? new EpochEnd(log.leaderEpoch(), log.endOffset()) : null;
+        }
+        PartitionLog.EpochEnd end = log.endOfEpoch(position.lastEpoch());
+        return EpochEnd.diverging(
+                        new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset())
+                .orElse(null);
+    }
+
+    /**
+     * Reads what the follower needs next. The caller must send the records if there are any. Confined to one thread.
+     *
+     * @param maxBytes is exceeded if the first batch is larger
+     * @throws KafkaException if the log cannot be read
+     */
+    Response read(PartitionId partition, LeaderReplica leader, FetchPosition position, int maxBytes) {
+        PartitionLog log = leader.log();
+        EpochEnd diverging = diverging(log, position);
+        Records records =
+                diverging == null ? records(partition, log, position.offset(), maxBytes) : MemoryRecords.EMPTY;
+        if (records.sizeInBytes() > 0) {
+            verifyIfRepeated(partition, log, position.offset(), maxBytes);
+        }
+        return new Response(leader.fetchResult(diverging), records);
+    }
+
+    private Records records(PartitionId partition, PartitionLog log, long offset, int maxBytes) {
+        long end = log.endOffset();
+        if (offset < log.startOffset() || offset >= end) {
+            return MemoryRecords.EMPTY;
+        }
+        // Other logs are spared the extra read until a follower rejects one: they may have been compacted once.
+        boolean mayHavePlaceholders = log.config().compacted() || Objects.equals(sentFrom.get(partition), offset);
+        return mayHavePlaceholders
+                ? ReplicaReads.skippingPlaceholders(log, offset, maxBytes, end)
+                : log.read(offset, maxBytes, end, true);
+    }
+
+    /**
+     * A follower that requests the same offset again may have found a bad CRC. The leader otherwise checks each CRC
+     * only once after a start.
+     */
+    private void verifyIfRepeated(PartitionId partition, PartitionLog log, long offset, int maxBytes) {
+        Long previous = sentFrom.put(partition, offset);
+        if (previous != null && previous == offset) {
+            log.replica().verify(offset, maxBytes);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.millrace.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.log.LogConfig;
+import io.millrace.broker.log.LogStore;
+import io.millrace.broker.log.LogStoreConfig;
+import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.PartitionLog.Origin;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FollowerReplicaTest {
+
+    private static final PartitionId ID = new PartitionId(new Uuid(1, 1), 0);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aCompactedLogIsCopiedAgainOnlyIfItIsTruncatedBelowTheHighWatermark() {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = store.create(
+                    new TopicPartition("table", 0),
+                    ID.topic(),
+                    LogConfig.of(Map.of("cleanup.policy", "compact", "segment.bytes", "100")),
+                    0);
+            for (int i = 0; i < 5; i++) {
+                log.append(
+                        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1], new byte[1])),
+                        Origin.CLIENT,
+                        0,
+                        false);
+            }
+            log.follow(4);
+            FollowerReplica follower = new FollowerReplica(ID, log, 1, 4);
+
+            diverge(follower, 4);
+            assertThat(log.replica().damagedFrom()).isEmpty();
+
+            diverge(follower, 3);
+            assertThat(log.replica().damagedFrom()).hasValue(0);
+        }
+    }
+
+    private static void diverge(FollowerReplica follower, long offset) {
+        FetchResult result = new FetchResult(0, 0, 0, new EpochEnd(0, offset));
+        follower.apply(
+                new ReplicateRequest.Part(ID, follower.progress().position(), result, 0), ByteBuffer.allocate(0));
+        assertThat(follower.log().endOffset()).isEqualTo(offset);
+    }
+}

@@ -1,0 +1,69 @@
+package io.millrace.broker.replica.simulation;
+
+import io.millrace.broker.log.PartitionLog;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Everything that was ever appended to one partition, on any node. */
+final class AppendHistory {
+
+    private record End(int leaderEpoch, long nextOffset) {}
+
+    private final Map<End, AppendedBatch> batches = new HashMap<>();
+    /** The last batch that was acknowledged; null if there is none. */
+    private AppendedBatch acknowledged;
+
+    private long deletedBefore;
+
+    void appended(AppendedBatch batch) {
+        if (batches.put(new End(batch.leaderEpoch, batch.nextOffset), batch) != null) {
+            throw new Violation(batch + " was appended twice");
+        }
+    }
+
+    /** Returns null if no such batch was appended. */
+    AppendedBatch find(int leaderEpoch, long nextOffset) {
+        return batches.get(new End(leaderEpoch, nextOffset));
+    }
+
+    /** Returns the batch with which a complete log ends, even if it is deleted; null if the log is new. */
+    AppendedBatch last(PartitionLog log) {
+        long end = log.endOffset();
+        if (log.startOffset() < end) {
+            return Optional.ofNullable(find(log.epochAt(end - 1), end))
+                    .orElseThrow(() -> new Violation(
+                            log.topicPartition() + " ends at offset " + end + ", where no batch of its epoch ended"));
+        }
+        // A log whose records are all deleted may have forgotten their leader epochs, and may end inside a batch.
+        return batches.values().stream()
+                .filter(batch -> batch.baseOffset < end
+                        && batch.nextOffset >= end
+                        && (acknowledged == null || batch.follows(acknowledged)))
+                .max(Comparator.comparingInt(batch -> batch.leaderEpoch))
+                .orElse(null);
+    }
+
+    void acknowledge(AppendedBatch batch) {
+        if (acknowledged == null || batch.follows(acknowledged)) {
+            acknowledged = batch;
+        } else if (!acknowledged.follows(batch)) {
+            throw new Violation(
+                    "both " + acknowledged + " and " + batch + " are acknowledged, but no log can have both");
+        }
+    }
+
+    Optional<AppendedBatch> lastAcknowledged() {
+        return Optional.ofNullable(acknowledged);
+    }
+
+    void deleteBefore(long offset) {
+        deletedBefore = Math.max(deletedBefore, offset);
+    }
+
+    /** Returns the highest offset that DeleteRecords has asked for. */
+    long deletedBefore() {
+        return deletedBefore;
+    }
+}

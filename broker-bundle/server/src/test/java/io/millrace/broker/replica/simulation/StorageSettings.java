@@ -1,0 +1,69 @@
+package io.millrace.broker.replica.simulation;
+
+import io.millrace.broker.log.LogConfig;
+import io.millrace.broker.log.LogStoreConfig;
+import io.millrace.broker.log.clean.CleanerConfig;
+import io.millrace.broker.log.journal.Journal;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+/**
+ * The settings of one run with real logs. They are small, so that every buffer and limit is crossed many times.
+ *
+ * @param retentionMs negative if the topic keeps its records
+ * @param hasTimestamps false if no record has one, so that retention goes by the files
+ */
+record StorageSettings(
+        LogConfig topic,
+        LogStoreConfig store,
+        CleanerConfig cleaner,
+        long retentionMs,
+        boolean hasTimestamps,
+        int maxFetchBytes) {
+
+    static StorageSettings draw(Random random) {
+        String policy = oneOf(random, "compact", "compact", "compact,delete", "delete");
+        long retentionMs = policy.contains("delete") ? oneOf(random, -1L, 1_500L, 5_000L) : -1;
+        LogConfig topic = LogConfig.of(Map.of(
+                "cleanup.policy", policy,
+                "retention.ms", Long.toString(retentionMs),
+                "segment.bytes", oneOf(random, "2500", "4000", "8000"),
+                "segment.ms", oneOf(random, "300", "2000", "604800000"),
+                "index.interval.bytes", oneOf(random, "0", "300", "4096"),
+                "min.cleanable.dirty.ratio", oneOf(random, "0", "0.5"),
+                "delete.retention.ms", oneOf(random, "0", "1000", "5000", "86400000"),
+                "file.delete.delay.ms", oneOf(random, "0", "200", "3000")));
+        LogStoreConfig store = new LogStoreConfig(
+                // The topic overrides this default, so it must never apply.
+                Map.of("retention.ms", "1000"),
+                Duration.ofMillis(oneOf(random, 100, 700)),
+                Duration.ofMillis(oneOf(random, 300, 1_000, 4_000)),
+                Duration.ofDays(1),
+                0,
+                random.nextInt(4) == 0 ? 0 : Journal.LEAST_BYTES);
+        // With the low load factor the offset map is full after four keys.
+        CleanerConfig cleaner = new CleanerConfig(
+                1,
+                Duration.ofDays(1),
+                1 << 20,
+                random.nextInt(8) == 0 ? 0.0001 : 0.9,
+                oneOf(random, 600, 2_000, 20_000),
+                Double.MAX_VALUE,
+                Duration.ofSeconds(1));
+        return new StorageSettings(
+                topic, store, cleaner, retentionMs, random.nextInt(6) > 0, oneOf(random, 100, 1_000, 100_000));
+    }
+
+    @SafeVarargs
+    private static <T> T oneOf(Random random, T... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    @Override
+    public String toString() {
+        return new TreeMap<>(topic.overrides()) + " " + store + " " + cleaner + ", timestamps: " + hasTimestamps
+                + ", fetches of " + maxFetchBytes;
+    }
+}
