@@ -217,7 +217,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             for (int i = 0; i < clients.size(); i++) {
                 metadata.follow(new ConnectionSettings(clients.get(i).name(), outer.get(i)));
             }
-            SharedCluster shared = opened(parts, new SharedCluster(metadata, cluster::mayLead));
+            SharedCluster shared = opened(parts, new SharedCluster(metadata, cluster::mayLead, cluster::mayWork, cluster::isDead));
             metadata.leadWhile(cluster::mayLead);
             cluster.onLeaseChange(shared::changed);
             cluster.onBootstrap(shared::initialRoleRecords);

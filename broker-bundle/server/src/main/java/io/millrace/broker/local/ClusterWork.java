@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Assigns connector tasks through the cluster metadata. The leader runs all tasks while it is a single node, and while
@@ -22,7 +23,8 @@ final class ClusterWork implements SharedWork {
 
     private final ClusterMetadata metadata;
     private final Cluster cluster;
-    private final BooleanSupplier mayLead;
+    private final Supplier<Set<Integer>> workers;
+    private final BooleanSupplier mayWork;
     private final Runnable requestUpdate;
 
     // Guarded by this object's lock.
@@ -32,10 +34,16 @@ final class ClusterWork implements SharedWork {
     private Set<Part> running = new HashSet<>();
 
     /** @param requestUpdate schedules a call of {@link #update} */
-    ClusterWork(ClusterMetadata metadata, Cluster cluster, BooleanSupplier mayLead, Runnable requestUpdate) {
+    ClusterWork(
+            ClusterMetadata metadata,
+            Cluster cluster,
+            Supplier<Set<Integer>> workers,
+            BooleanSupplier mayWork,
+            Runnable requestUpdate) {
         this.metadata = metadata;
         this.cluster = cluster;
-        this.mayLead = mayLead;
+        this.workers = workers;
+        this.mayWork = mayWork;
         this.requestUpdate = requestUpdate;
     }
 
@@ -65,9 +73,9 @@ final class ClusterWork implements SharedWork {
         Set<Part> own = Set.of();
         if (!isSpread(image)) {
             own = isLeader && plan != null ? plan : own;
-        } else if (isOnlyNode || mayLead.getAsBoolean()) {
+        } else if (isOnlyNode || mayWork.getAsBoolean()) {
             // Until it has joined, the leader keeps the tasks that it ran before they were spread.
-            own = new TaskAssignment(image)
+            own = new TaskAssignment(image, workers.get())
                     .assignedTo(metadata.self().id())
                     .orElse(isLeader ? Set.copyOf(running) : own);
         }
@@ -92,7 +100,7 @@ final class ClusterWork implements SharedWork {
 
     @Override
     public Map<Part, Integer> places() {
-        return new TaskAssignment(metadata.image()).nodeByPart();
+        return new TaskAssignment(metadata.image(), workers.get()).nodeByPart();
     }
 
     /** Commits this node's changes of the assignment. Blocks, and throws if there is no quorum. */
@@ -104,7 +112,7 @@ final class ClusterWork implements SharedWork {
 
     private synchronized List<ValueSet> changes(ClusterImage image) {
         return ready && isSpread(image)
-                ? new TaskAssignment(image)
+                ? new TaskAssignment(image, workers.get())
                         .changes(
                                 metadata.self().id(), running, cluster.has(ROLE) ? plan : null, cluster.drainingNodes())
                 : List.of();

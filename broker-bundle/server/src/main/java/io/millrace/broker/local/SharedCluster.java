@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,17 +46,26 @@ public final class SharedCluster implements Cluster, AutoCloseable {
 
     private final ClusterMetadata metadata;
     private final BooleanSupplier mayLead;
+    private final BooleanSupplier mayWork;
+    private final WorkerNodes workerNodes;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> roles = ConcurrentHashMap.newKeySet();
     private final Semaphore signal = new Semaphore(0);
     private final ClusterWork work;
     private volatile boolean closed;
 
-    /** @param mayLead whether this is a single node or holds a lease */
-    public SharedCluster(ClusterMetadata metadata, BooleanSupplier mayLead) {
+    /**
+     * @param mayLead whether this is a single node or holds a lease
+     * @param mayWork likewise, but also true in the grace period after the lease
+     * @param isDead whether another node's process has certainly ended; may block
+     */
+    public SharedCluster(
+            ClusterMetadata metadata, BooleanSupplier mayLead, BooleanSupplier mayWork, Predicate<NodeImage> isDead) {
         this.metadata = metadata;
         this.mayLead = mayLead;
-        this.work = new ClusterWork(metadata, this, mayLead, this::changed);
+        this.mayWork = mayWork;
+        this.workerNodes = new WorkerNodes(metadata::image, isDead, this::changed);
+        this.work = new ClusterWork(metadata, this, workerNodes::get, mayWork, this::changed);
         metadata.onChange(this::changed);
         Thread.ofVirtual().name("cluster change notifier").start(this::run);
     }
@@ -107,9 +117,10 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 Set<String> all = ConcurrentHashMap.newKeySet();
                 all.addAll(roles);
                 all.addAll(image.values().of(DUTY).keySet());
+                Set<Integer> workers = workerNodes.get();
                 List<ValueSet> assignments = new ArrayList<>();
                 all.stream()
-                        .filter(role -> !image.nodes().isLive(holder(image, role)))
+                        .filter(role -> !workers.contains(holder(image, role)))
                         .sorted()
                         .forEach(role -> assignments.add(new ValueSet(
                                 DUTY,
@@ -172,6 +183,18 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     }
 
     @Override
+    public Set<Integer> workerNodes() {
+        if (!isShared()) {
+            return Set.of(metadata.self().id());
+        }
+        Set<Integer> workers = workerNodes.get();
+        if (!mayWork.getAsBoolean()) {
+            workers.remove(metadata.self().id());
+        }
+        return workers;
+    }
+
+    @Override
     public Set<Integer> drainingNodes() {
         return NodeMode.draining(metadata.image());
     }
@@ -202,7 +225,7 @@ public final class SharedCluster implements Cluster, AutoCloseable {
         if (isNew) {
             changed();
         }
-        return holder(metadata.image(), role) == metadata.self().id() && mayLead.getAsBoolean();
+        return holder(metadata.image(), role) == metadata.self().id() && mayWork.getAsBoolean();
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 
 /**
  * The assignment of connector tasks as the cluster metadata stores it: one value for each node that runs tasks. A value
- * counts only while its node is live in the same broker epoch. Every change is decided on one image and committed
+ * counts only while its node is live or in its grace period, in the same broker epoch. Every change is decided on one image and committed
  * against that image's version, so two nodes never hold a task at once. Pure.
  */
 final class TaskAssignment {
@@ -36,13 +36,15 @@ final class TaskAssignment {
     private final ClusterImage image;
     private final Map<Integer, Entry> entries = new TreeMap<>();
 
-    TaskAssignment(ClusterImage image) {
+    /** @param workers see {@link GracePeriods#workers} */
+    TaskAssignment(ClusterImage image, Set<Integer> workers) {
         this.image = image;
         image.values().of(KIND).forEach((name, value) -> {
             Entry entry = decode(value);
-            if (image.nodes().isLive(Integer.parseInt(name), entry.epoch)) {
-                entries.put(Integer.valueOf(name), entry);
-            }
+            image.nodes()
+                    .node(Integer.parseInt(name))
+                    .filter(node -> node.epoch() == entry.epoch && (!node.fenced() || workers.contains(node.id())))
+                    .ifPresent(node -> entries.put(node.id(), entry));
         });
     }
 

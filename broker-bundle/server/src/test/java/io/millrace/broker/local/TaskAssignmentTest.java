@@ -28,6 +28,7 @@ class TaskAssignmentTest {
 
     private final Map<Integer, Set<Part>> running = new HashMap<>();
     private final Set<Integer> draining = new HashSet<>();
+    private final Set<Integer> workers = new HashSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private Set<Part> plan = tasks(1, 6);
 
@@ -45,12 +46,12 @@ class TaskAssignmentTest {
     }
 
     private void commit(int node) {
-        image = image.with(List.<MetadataRecord>copyOf(
-                new TaskAssignment(image).changes(node, running.get(node), node == LEADER ? plan : null, draining)));
+        image = image.with(List.<MetadataRecord>copyOf(new TaskAssignment(image, workers)
+                .changes(node, running.get(node), node == LEADER ? plan : null, draining)));
     }
 
     private Set<Part> assigned(int node) {
-        return new TaskAssignment(image).assignedTo(node).orElse(Set.of());
+        return new TaskAssignment(image, workers).assignedTo(node).orElse(Set.of());
     }
 
     private void settle() {
@@ -85,7 +86,22 @@ class TaskAssignmentTest {
         assertThat(assigned(2)).isEqualTo(plan);
         draining.add(2);
         settle();
-        assertThat(new TaskAssignment(image).nodeByPart()).containsOnlyKeys(plan);
+        assertThat(new TaskAssignment(image, workers).nodeByPart()).containsOnlyKeys(plan);
+    }
+
+    @Test
+    void aFencedNodeKeepsItsTasksUntilItsGracePeriodEnds() {
+        start(1);
+        start(2);
+        settle();
+        Set<Part> before = assigned(2);
+        image = image.with(new MetadataRecord.NodeFenced(2, true));
+        workers.add(2);
+        settle();
+        assertThat(assigned(2)).hasSize(3).isEqualTo(before);
+        workers.clear();
+        settle();
+        assertThat(assigned(1)).isEqualTo(plan);
     }
 
     @Test
@@ -118,7 +134,7 @@ class TaskAssignmentTest {
         draining.clear();
         NODES.forEach(node -> image = image.with(new MetadataRecord.NodeFenced(node, false)));
         settle();
-        assertThat(new TaskAssignment(image).nodeByPart()).containsOnlyKeys(plan);
+        assertThat(new TaskAssignment(image, workers).nodeByPart()).containsOnlyKeys(plan);
         IntSummaryStatistics counts =
                 NODES.stream().mapToInt(node -> assigned(node).size()).summaryStatistics();
         assertThat(counts.getMax() - counts.getMin()).isLessThan(2);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * This node's view of its cluster: membership, a replicated key-value store, and leader election for cluster-wide
@@ -47,6 +48,11 @@ public interface Cluster {
 
     /** Returns the leader for the role; null while there is none. */
     ClusterNode holder(String duty);
+
+    /** Returns the ids of the nodes that keep their work: the live ones, and those whose lease has only just expired. */
+    default Set<Integer> workerNodes() {
+        return nodes().stream().filter(ClusterNode::live).map(ClusterNode::id).collect(Collectors.toSet());
+    }
 
     /** Returns the ids of the nodes that are in maintenance or being decommissioned. Work should move off them. */
     default Set<Integer> drainingNodes() {

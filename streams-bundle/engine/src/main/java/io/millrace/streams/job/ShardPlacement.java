@@ -108,10 +108,7 @@ final class ShardPlacement {
     }
 
     private Set<Integer> liveNodes() {
-        return cluster.nodes().stream()
-                .filter(ClusterNode::live)
-                .map(ClusterNode::id)
-                .collect(Collectors.toCollection(TreeSet::new));
+        return new TreeSet<>(cluster.workerNodes());
     }
 
     /**
