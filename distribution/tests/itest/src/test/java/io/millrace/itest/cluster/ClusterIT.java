@@ -127,7 +127,7 @@ class ClusterIT {
                     third.await("the removed plugin to disappear", TIMEOUT, () -> !third.answers("/plugins/early"));
                     awaitStatus(
                             List.of(first, second, third),
-                            "the recreated topic to have all replicas",
+                            "the moved and the recreated topic to have all replicas",
                             status -> live(status) == 3
                                     && status.path("state").asText().equals("OK"));
                 }
@@ -145,8 +145,11 @@ class ClusterIT {
 
     private static void moveToNode3(Millrace node) throws ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap(), Map.of()))) {
-            admin.alterPartitionReassignments(
-                            Map.of(new TopicPartition(TOPIC, 0), Optional.of(new NewPartitionReassignment(List.of(3)))))
+            admin.createTopics(List.of(new NewTopic("moved", Map.of(0, List.of(1, 2)))))
+                    .all()
+                    .get();
+            NewPartitionReassignment target = new NewPartitionReassignment(List.of(1, 2, 3));
+            admin.alterPartitionReassignments(Map.of(new TopicPartition("moved", 0), Optional.of(target)))
                     .all()
                     .get();
         }
