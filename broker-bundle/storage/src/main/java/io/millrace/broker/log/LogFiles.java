@@ -231,13 +231,14 @@ final class LogFiles {
     /**
      * Takes out segments that retention no longer wants.
      *
+     * @param before the segments that end by this offset go too
      * @param gone empty; receives the segments, which the caller deletes after the delay even if this fails
      */
-    void retire(LogLimits limits, long now, List<Segment> gone) throws IOException {
+    void retire(LogLimits limits, long before, long now, List<Segment> gone) throws IOException {
         locks.renaming().lock();
         locks.appending().lock();
         try {
-            Retention retention = new Retention(limits, segments.bytes(), offsets.start(), offsets.settled(), now);
+            Retention retention = new Retention(limits, segments.bytes(), Math.max(before, offsets.start()), offsets.settled(), now);
             for (Segment segment = segments.first(); retention.takes(segment, segments.count() == 1); segment = segments.first()) {
                 if (gone.isEmpty()) {
                     manifest.invalidate();

@@ -20,6 +20,7 @@ final class LogMoves {
 
     private volatile long bytesPerSecond;
     private final Map<TopicPartition, LogMove> moves = new ConcurrentHashMap<>();
+    private final MaintenanceFailures failures = new MaintenanceFailures("move");
     private ExecutorService mover;
 
     LogMoves(long bytesPerSecond) {
@@ -76,6 +77,7 @@ final class LogMoves {
             LOG.info("{} stays in {}: its move to {} was cancelled", move.log().topicPartition(), move.log().dir().path(), move.to().path());
         } catch (IOException | RuntimeException e) {
             LOG.error("{} stays in {}: cannot move it to {}", move.log().topicPartition(), move.log().dir().path(), move.to().path(), e);
+            fail(move, e);
             move.log().dir().suspect(e);
             move.to().suspect(e);
         } finally {
@@ -83,8 +85,21 @@ final class LogMoves {
         }
     }
 
+    /** A move that was cancelled or replaced meanwhile is not reported. */
+    private synchronized void fail(LogMove move, Exception cause) {
+        if (moves.remove(move.log().topicPartition(), move)) {
+            failures.add(move.log(), "the move to " + move.to().path() + " failed; repeat it, or assign the partition to " + move.log().dir().path()
+                    + ", where it stays; last error: " + cause);
+        }
+    }
+
+    List<LogTrouble> troubles() {
+        return failures.troubles();
+    }
+
     /** On return the log will not be moved any more. */
     void cancel(TopicPartition partition) {
+        failures.clear(partition);
         LogMove move = moves.remove(partition);
         if (move != null) {
             move.cancel();

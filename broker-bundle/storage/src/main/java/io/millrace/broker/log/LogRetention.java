@@ -13,6 +13,7 @@ final class LogRetention {
     private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
     private final Clock clock;
+    private final MaintenanceFailures failures = new MaintenanceFailures("retention");
 
     LogRetention(Clock clock) {
         this.clock = clock;
@@ -25,18 +26,25 @@ final class LogRetention {
                 continue;
             }
             try {
-                apply(log);
+                apply(log, 0, clock.millis());
+                failures.clear(log.topicPartition());
             } catch (IOException | RuntimeException e) {
                 LOG.error("{}: retention failed, will retry", log.folder(), e);
+                failures.add(log, "retention failed, and is retried at its next check; last error: " + e);
                 dir.suspect(e);
             }
         }
     }
 
-    private void apply(SegmentedLog log) throws IOException {
+    List<LogTrouble> troubles() {
+        return failures.troubles();
+    }
+
+    /** @param before the segments that end by this offset go too */
+    static void apply(SegmentedLog log, long before, long now) throws IOException {
         List<Segment> gone = new ArrayList<>();
         try {
-            log.files().retire(log.limits(), clock.millis(), gone);
+            log.files().retire(log.limits(), before, now, gone);
         } finally {
             // On a full disk, only this makes room for the write that failed.
             deleteLater(log, gone);

@@ -321,11 +321,13 @@ public final class LogStore implements AutoCloseable {
         placement.cordon(cordoned);
     }
 
-    /** What keeps logs from serving now: folders, and partitions that are offline in folders that work. */
+    /** What keeps logs from serving now: folders, and partitions that are offline in folders that work. Also failed moves and retention. */
     public List<LogTrouble> troubles() {
         List<LogTrouble> troubles = new ArrayList<>(dirs.troubles());
         logs.values().stream().filter(log -> log.dir().isOnline()).forEach(log -> log.availability().reason()
                 .ifPresent(reason -> troubles.add(new LogTrouble("partition", log.topicPartition().toString(), true, reason))));
+        troubles.addAll(moves.troubles());
+        troubles.addAll(retention.troubles());
         return troubles;
     }
 

@@ -251,11 +251,8 @@ final class SegmentFile {
     synchronized void retire() throws IOException {
         Path deleted = path(".log.deleted");
         try {
-            if (file != null) {
-                file.renameTo(deleted.toFile());
-            } else {
-                Files.move(log, deleted, StandardCopyOption.REPLACE_EXISTING);
-            }
+            // FileRecords.renameTo takes the new name even if it fails, so a retry would leave the file in the log.
+            Files.move(log, deleted, StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException gone) {
             LOG.warn("{} was deleted by another process", log);
         }

@@ -423,7 +423,7 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public long deleteBefore(long offset) {
-        return files.deleteBefore(offset);
+        return RecordDeletion.deleteBefore(this, offset, clock.millis());
     }
 
     @Override
