@@ -288,7 +288,7 @@ class DamagedReplicasTest {
         }
     }
 
-    private static void flipBit(Path segment) throws IOException {
+    static void flipBit(Path segment) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(file.length() / 3);
             int value = file.read();

@@ -174,8 +174,8 @@ public final class Stalls {
                     endOffset,
                     (endOffset < 0 ? "it has no working log" : "its log ends at offset " + endOffset)
                             + error.map(message -> "; last error: " + message)
-                                    .orElse("; check the replication throttle, and the log of its leader, node "
-                                            + state.leader())
+                                    .orElse("; check the replication throttle, balancer.bytes.per.second,"
+                                            + " and the log of its leader, node " + state.leader())
                             + consequence());
         }
 

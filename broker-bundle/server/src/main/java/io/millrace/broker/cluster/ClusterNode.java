@@ -117,7 +117,7 @@ final class ClusterNode implements AutoCloseable {
         this.stalls = new StallMonitor(
                 self,
                 images::image,
-                new StallEvidence(metadata.store(), replicas, images, controller, balancer, diskUsages),
+                new StallEvidence(metadata, replicas, controller, balancer, diskUsages),
                 node -> request(node, Call.STALLS, new byte[0]));
         controllerToNotify = controller;
         controller.onLeaderChange(isQuorumLeader);

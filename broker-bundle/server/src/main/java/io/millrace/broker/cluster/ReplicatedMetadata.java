@@ -12,7 +12,6 @@ import io.millrace.broker.quorum.StateMachine;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,8 +55,6 @@ final class ReplicatedMetadata implements Images, StateMachine {
     private volatile VersionedImage current = new VersionedImage(ClusterImage.EMPTY, 0);
     private volatile Quorum quorum;
     private volatile IllegalStateException unreadable;
-    /** Null unless a change waits to be applied again. */
-    private volatile String publishError;
     /** Guarded by the monitor, as are the fields below. */
     private final Set<Uuid> deleted = new HashSet<>();
 
@@ -95,7 +92,6 @@ final class ReplicatedMetadata implements Images, StateMachine {
                             retryFrom == null ? changes.take() : changes.poll(RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     if (change == null) {
                         retryFrom = tryPublish(new Change(retryFrom, published, null), false) ? null : retryFrom;
-                        publishError = retryFrom == null ? null : publishError;
                     } else if (change.after.version > initial.version) {
                         published = change.after;
                         if (!tryPublish(change, retryFrom == null) && retryFrom == null) {
@@ -116,7 +112,6 @@ final class ReplicatedMetadata implements Images, StateMachine {
             listener.onChange(change.before.image, change.after.image, change.records);
             return true;
         } catch (RuntimeException e) {
-            publishError = String.valueOf(e.getMessage());
             if (logFailure) {
                 LOG.error("cannot apply a metadata change on this node, will retry: {}", e.getMessage(), e);
             }
@@ -133,11 +128,6 @@ final class ReplicatedMetadata implements Images, StateMachine {
         while (publishedVersion < version && !closed) {
             wait();
         }
-    }
-
-    /** Returns why this node cannot apply a metadata change, such as the creation of a log. */
-    Optional<String> publishError() {
-        return Optional.ofNullable(publishError);
     }
 
     VersionedImage current() {

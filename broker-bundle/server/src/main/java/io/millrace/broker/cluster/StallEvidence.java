@@ -2,8 +2,8 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.balance.DiskUsage;
 import io.millrace.broker.balance.Stalls;
-import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.replica.PartitionId;
 import io.millrace.broker.replica.ReplicaManager;
@@ -13,9 +13,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads the state of this node's parts for {@link Stalls}. */
 record StallEvidence(
-        LogStore store,
+        ClusterMetadata metadata,
         ReplicaManager replicas,
-        ReplicatedMetadata images,
         ActiveController controller,
         BalancerDriver balancer,
         DiskUsages usages)
@@ -23,7 +22,8 @@ record StallEvidence(
 
     @Override
     public long endOffset(TopicImage topic, int index) {
-        return store.log(new TopicPartition(topic.name(), index))
+        return metadata.store()
+                .log(new TopicPartition(topic.name(), index))
                 .filter(PartitionLog::isOnline)
                 .map(PartitionLog::endOffset)
                 .orElse(-1L);
@@ -31,7 +31,8 @@ record StallEvidence(
 
     @Override
     public Optional<String> receiveError(TopicImage topic, int index) {
-        return replicas.receiveError(new PartitionId(topic.id(), index)).or(images::publishError);
+        return replicas.receiveError(new PartitionId(topic.id(), index))
+                .or(() -> Optional.ofNullable(metadata.replicaErrors().get(topic.name())));
     }
 
     @Override
@@ -46,7 +47,7 @@ record StallEvidence(
 
     @Override
     public Map<Integer, DiskUsage> disks() {
-        return usages.collect(images.image());
+        return usages.collect(metadata.image());
     }
 
     @Override

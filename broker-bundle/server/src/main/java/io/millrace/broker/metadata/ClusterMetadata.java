@@ -290,6 +290,11 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         return follower.replicas().offlineCount();
     }
 
+    /** Returns the topics whose replicas this node cannot create or start, each with its last error. */
+    public Map<String, String> replicaErrors() {
+        return follower.replicas().errors();
+    }
+
     /** Where the logs are. */
     public LogStore store() {
         return store;

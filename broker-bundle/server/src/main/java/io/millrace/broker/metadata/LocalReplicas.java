@@ -4,6 +4,7 @@ import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.PartitionLog;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class LocalReplicas {
     private final LogStore store;
     private final Map<TopicPartition, PartitionLog> hosted = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<TopicPartition, LedPartition> led = new ConcurrentHashMap<>();
+    private final Map<String, String> errors = new ConcurrentHashMap<>();
     private volatile ReplicaRoles roles = ReplicaRoles.STANDALONE;
     private final List<LeadershipListener> listeners = new ArrayList<>();
 
@@ -83,6 +85,21 @@ final class LocalReplicas {
      * @throws KafkaStorageException if a new log cannot be created; the other partitions are updated first
      */
     void update(TopicImage topic, ClusterImage image, LogConfig config) {
+        try {
+            apply(topic, image, config);
+            errors.remove(topic.name());
+        } catch (RuntimeException e) {
+            errors.put(topic.name(), String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    /** Returns a live view of the topics whose last {@link #update} has failed, each with its error. */
+    Map<String, String> errors() {
+        return Collections.unmodifiableMap(errors);
+    }
+
+    private void apply(TopicImage topic, ClusterImage image, LogConfig config) {
         List<TopicPartition> assigned = assignedHere(topic, image);
         List<TopicPartition> missing = assigned.stream()
                 .filter(partition -> !hosted.containsKey(partition))
@@ -147,6 +164,7 @@ final class LocalReplicas {
     }
 
     void delete(TopicImage topic) {
+        errors.remove(topic.name());
         partitions(topic).forEach(this::removeReplica);
     }
 

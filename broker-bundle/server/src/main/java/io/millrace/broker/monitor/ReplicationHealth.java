@@ -58,6 +58,14 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 damaged,
                 "records are missing or corrupt; they are copied again as soon"
                         + " as another replica is in sync; without another replica, the only fix is to delete them");
+        add(
+                findings,
+                "not started on this node",
+                metadata.replicaErrors().entrySet().stream()
+                        .map(error -> error.getKey() + " (" + error.getValue() + ")")
+                        .sorted()
+                        .toList(),
+                "the node cannot create or start these replicas, and retries by itself");
         return findings;
     }
 

@@ -5,6 +5,7 @@ import io.millrace.broker.log.ReplicaReads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -67,8 +68,13 @@ final class FollowerSession {
         EpochEnd diverging = diverging(log, position);
         Records records =
                 diverging == null ? records(partition, log, position.offset(), maxBytes) : MemoryRecords.EMPTY;
-        if (records.sizeInBytes() > 0) {
-            verifyIfRepeated(partition, log, position.offset(), maxBytes);
+        OptionalLong damage = records.sizeInBytes() > 0
+                ? verifyIfRepeated(partition, log, position.offset(), maxBytes)
+                : OptionalLong.empty();
+        if (damage.isPresent()) {
+            leader.setReadError(follower, "its records are corrupt from offset " + damage.getAsLong());
+        } else {
+            leader.clearReadError(follower);
         }
         return new Response(leader.fetchResult(diverging), records);
     }
@@ -88,11 +94,15 @@ final class FollowerSession {
     /**
      * A follower that requests the same offset again may have found a bad CRC. The leader otherwise checks each CRC
      * only once after a start.
+     *
+     * @return where the leader's log is damaged, if the request is a repetition
      */
-    private void verifyIfRepeated(PartitionId partition, PartitionLog log, long offset, int maxBytes) {
+    private OptionalLong verifyIfRepeated(PartitionId partition, PartitionLog log, long offset, int maxBytes) {
         Long previous = sentFrom.put(partition, offset);
         if (previous != null && previous == offset) {
             log.replica().verify(offset, maxBytes);
+            return log.replica().damagedFrom();
         }
+        return OptionalLong.empty();
     }
 }

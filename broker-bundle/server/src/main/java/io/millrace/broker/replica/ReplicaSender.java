@@ -259,7 +259,6 @@ final class ReplicaSender {
             try {
                 FollowerSession.Response response =
                         session.read(entry.getKey(), leader, position, maxBytes(entry.getKey()));
-                leader.clearReadError(follower.node());
                 Records records = response.records();
                 FetchResult result = response.result();
                 boolean hasRecords = records.sizeInBytes() > 0;
