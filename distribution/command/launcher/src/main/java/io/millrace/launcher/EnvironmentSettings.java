@@ -34,6 +34,9 @@ public final class EnvironmentSettings {
             "MILLRACE_SOURCE_USER",
             "MILLRACE_URL",
             "MILLRACE_USER");
+    /** Common in users' own scripts. They also spell settings of Kafka that a file must not have. */
+    private static final Set<String> SCRIPT_VARIABLES = Set.of(
+            "MILLRACE_HOST_NAME", "MILLRACE_LOG_DIR", "MILLRACE_PLUGIN_PATH", "MILLRACE_PORT", "MILLRACE_REST_PORT");
 
     private EnvironmentSettings() {}
 
@@ -93,7 +96,11 @@ public final class EnvironmentSettings {
             } catch (IOException | InvalidPathException e) {
                 problems.add(source + ": cannot read " + variable.getValue() + " (" + e + ")");
             } catch (StartFailure e) {
-                problems.add(e.getMessage());
+                if (SCRIPT_VARIABLES.contains(plain) && !keys.containsKey(plain)) {
+                    configuration.warn(e.getMessage() + "; the variable is ignored");
+                } else {
+                    problems.add(e.getMessage());
+                }
             }
         }
         if (!problems.isEmpty()) {
@@ -101,7 +108,7 @@ public final class EnvironmentSettings {
         }
     }
 
-    /** The name alone proves nothing: without a Service, {@code MILLRACE_PORT} is a mistake that must be reported. */
+    /** The name alone proves nothing: without a Service, {@code MILLRACE_PORT} may be a mistake, and gets a warning. */
     private static boolean isServiceLink(String name, Map<String, String> environment) {
         return environment.keySet().stream()
                 .filter(other -> other.endsWith(SERVICE_HOST))

@@ -125,12 +125,14 @@ class SettingsIT {
                 "MILLRACE_DB_PASSWORD", "hunter2",
                 "MILLRACE_ADMIN_PASSWORD", "hunter2",
                 "MILLRACE_VERSION", "1.0",
+                "MILLRACE_LOG_DIR", "/var/log/millrace",
                 "MILLRACE_SERVICE_HOST", "127.0.0.1",
                 "MILLRACE_PORT", "tcp://127.0.0.1:9092");
         try (SecuredNode node = SecuredNode.start(directory, environment)) {
             for (String log : List.of("console.log", "millrace.log")) {
                 assertThat(Files.readString(node.file("data/logs/" + log)))
                         .contains("MILLRACE_DB_PASSWORD is not a setting", "MILLRACE_VERSION is not a setting")
+                        .containsPattern("MILLRACE_LOG_DIR: .*set log.dirs; the variable is ignored")
                         .doesNotContain("hunter2", "MILLRACE_PORT", "MILLRACE_SERVICE_HOST");
             }
         }
