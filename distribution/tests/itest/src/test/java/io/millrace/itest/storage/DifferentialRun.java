@@ -75,7 +75,8 @@ final class DifferentialRun implements AutoCloseable {
                         .toList())
                 .all()
                 .get();
-        // If Kafka rejects a new producer's first batch and accepts its second, that producer is stuck for good.
+        // If a broker rejects a new producer's first batch and accepts its second, that producer is stuck for good.
+        // So the first batches go to leaders that are ready.
         forEach(SeededWorkload::checkRecords);
         forEach(SeededWorkload::sendToEachTopic);
         brokers.whileStopped(this::skipToLargeOffsets);
@@ -114,7 +115,9 @@ final class DifferentialRun implements AutoCloseable {
             admin.close(Duration.ZERO);
         }
         admin = WorkloadClients.admin(brokers.bootstrap());
-        forEach(workload -> workload.connect(brokers.bootstrap(), admin));
+        // A restart makes Kafka forget the producers of old timestamps, and it may then accept batches out of order.
+        int maxInFlight = isKafka ? 1 : 5;
+        forEach(workload -> workload.connect(brokers.bootstrap(), admin, maxInFlight));
     }
 
     private void check(String when) throws Exception {

@@ -66,10 +66,10 @@ final class SeededWorkload implements AutoCloseable {
     }
 
     /** Replaces the clients, which aborts their transactions. */
-    void connect(String bootstrap, Admin shared) {
+    void connect(String bootstrap, Admin shared, int maxInFlight) {
         close();
         admin = shared;
-        clients = new WorkloadClients(bootstrap, name, random);
+        clients = new WorkloadClients(bootstrap, name, random, maxInFlight);
         open.values().forEach(transaction -> transaction.state = TopicModel.State.ABORTED);
         open.clear();
         sentOffsets.clear();
@@ -102,6 +102,7 @@ final class SeededWorkload implements AutoCloseable {
     void sendToEachTopic() throws Exception {
         for (TopicModel topic : topics) {
             send(topic, 0);
+            send(topic, 1);
         }
     }
 

@@ -23,11 +23,14 @@ final class WorkloadClients implements AutoCloseable {
     final KafkaConsumer<byte[], byte[]> consumer;
 
     /** Aborts the transactions that earlier clients of that name have left open. */
-    WorkloadClients(String bootstrap, String name, Random random) {
+    WorkloadClients(String bootstrap, String name, Random random, int maxInFlight) {
         for (int i = 0; i < 2; i++) {
-            plain.add(producer(bootstrap, random, Map.of()));
+            plain.add(producer(bootstrap, random, maxInFlight, Map.of()));
             transactional.add(producer(
-                    bootstrap, random, Map.of("transactional.id", name + "-" + i, "transaction.timeout.ms", 900_000)));
+                    bootstrap,
+                    random,
+                    maxInFlight,
+                    Map.of("transactional.id", name + "-" + i, "transaction.timeout.ms", 900_000)));
             transactional.getLast().initTransactions();
         }
         Map<String, Object> settings = settings(bootstrap);
@@ -65,9 +68,11 @@ final class WorkloadClients implements AutoCloseable {
                 ""));
     }
 
-    private static KafkaProducer<byte[], byte[]> producer(String bootstrap, Random random, Map<String, Object> more) {
+    private static KafkaProducer<byte[], byte[]> producer(
+            String bootstrap, Random random, int maxInFlight, Map<String, Object> more) {
         Map<String, Object> settings = settings(bootstrap);
         settings.putAll(more);
+        settings.put("max.in.flight.requests.per.connection", maxInFlight);
         settings.putAll(Map.of(
                 "compression.type",
                 RecordGenerator.oneOf(random, CODECS),
