@@ -42,6 +42,9 @@ class ManyPartitionsBenchmark {
             .toList();
     private static final Duration IDLE = Duration.ofSeconds(Integer.getInteger("millrace.idle.seconds", 60));
 
+    /** How long elections are still counted once every partition accepts writes. */
+    private static final Duration AFTER_RESTART = Duration.ofSeconds(35);
+
     private interface Broker {
         String address();
 
@@ -142,6 +145,7 @@ class ManyPartitionsBenchmark {
                     await(() -> isInSync(admin));
                 });
             }
+            long epoch = quorumEpoch(bootstrap);
             Stream.of(processes).forEach(ManyPartitionsBenchmark::kill);
             time(system, "start all nodes after SIGKILL and write to each partition", () -> {
                 start(brokers, 0, 1, 2);
@@ -149,6 +153,8 @@ class ManyPartitionsBenchmark {
                     writeToAll(producer);
                 }
             });
+            Thread.sleep(AFTER_RESTART);
+            System.out.printf("%s: quorum elections after that start %d%n", system, quorumEpoch(bootstrap) - epoch);
         } finally {
             Stream.of(processes).filter(process -> process != null).forEach(ManyPartitionsBenchmark::kill);
         }
@@ -164,6 +170,12 @@ class ManyPartitionsBenchmark {
                     .toList())) {
                 assertThat(started.get().isAlive()).isTrue();
             }
+        }
+    }
+
+    private static long quorumEpoch(String bootstrap) throws InterruptedException, ExecutionException {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+            return admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch();
         }
     }
 
