@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,8 +67,13 @@ final class HostedReplicas implements ReplicaRoles {
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
 
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
-    /** Logs that this process has found in sync, or has truncated for a repair. */
+    /** Logs that this process has found in sync, and has not truncated for a repair since. */
     private final Set<PartitionId> upToDate = new HashSet<>();
+    /**
+     * The leader from which a log has all its records. That one keeps their tombstones; another may have removed them
+     * before the copy began.
+     */
+    private final Map<PartitionId, Integer> copiedFrom = new HashMap<>();
 
     /** @param maxLagMs how long a follower may lag before an ISR shrink removes it */
     HostedReplicas(int self, Workers workers, long maxLagMs, LongSupplier monotonicMillis, InstantSource clock) {
@@ -147,7 +153,12 @@ final class HostedReplicas implements ReplicaRoles {
                             : null);
         } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
             FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log));
-            next.setMayMissTombstones(!upToDate.contains(id) && mayHaveMissedTombstones(log));
+            if (log.endOffset() == log.startOffset()) {
+                copiedFrom.put(id, state.leader());
+            } else if (!Objects.equals(copiedFrom.get(id), state.leader())) {
+                copiedFrom.remove(id);
+                next.setMayMissTombstones(!upToDate.contains(id) && mayHaveMissedTombstones(log));
+            }
             followerReplicas.put(id, next);
             workers.startFollowing(next, state.leader());
         }
@@ -200,7 +211,7 @@ final class HostedReplicas implements ReplicaRoles {
         try {
             if (ReplicaRepair.isDamaged(log)) {
                 log.replica().truncateDamage();
-                upToDate.add(id);
+                upToDate.remove(id);
             }
             return true;
         } catch (KafkaException e) {
@@ -214,7 +225,7 @@ final class HostedReplicas implements ReplicaRoles {
     }
 
     private boolean mayHaveMissedTombstones(PartitionLog log) {
-        if (!log.config().compacted() || log.endOffset() == log.startOffset()) {
+        if (!log.config().compacted()) {
             return false;
         }
         try {
@@ -249,6 +260,7 @@ final class HostedReplicas implements ReplicaRoles {
             replicated.remove(id);
             offline.remove(id);
             upToDate.remove(id);
+            copiedFrom.remove(id);
         }
     }
 
