@@ -282,7 +282,7 @@ class DamagedReplicasTest {
         }
     }
 
-    private static void halve(Path segment) throws IOException {
+    static void halve(Path segment) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.setLength(file.length() / 2);
         }

@@ -22,22 +22,29 @@ import org.junit.jupiter.api.io.TempDir;
 class StalledReplicasTest {
 
     private static final List<String> BLOCKED = List.of("orders", "payments");
+    private static final Map<String, String> SETTINGS =
+            Map.of("balancer.enable", "false", "log.scrub.bytes.per.second", "0");
 
     @TempDir
     private Path directory;
 
     @Test
     void eachStalledMoveHasItsOwnErrorUntilItsCauseIsFixed() throws Exception {
-        try (RestartableCluster cluster = new RestartableCluster(directory, 2, Map.of("balancer.enable", "false"))) {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 2, SETTINGS)) {
             for (String topic : BLOCKED) {
                 cluster.create(topic, List.of(1), Map.of());
                 Files.createFile(cluster.log(2, topic));
-                addNode2(cluster, topic);
+                reassign(cluster, topic, 1, 2);
             }
             cluster.create("corrupt", List.of(1), Map.of());
             cluster.write("corrupt", "r", 1, 10_000);
             DamagedReplicasTest.flipBit(cluster.segments(1, "corrupt").getFirst());
-            addNode2(cluster, "corrupt");
+            reassign(cluster, "corrupt", 1, 2);
+            cluster.create("truncated", List.of(1), Map.of());
+            cluster.write("truncated", "r", 3, 100_000);
+            Path truncated = cluster.segments(1, "truncated").getFirst();
+            DamagedReplicasTest.halve(truncated);
+            reassign(cluster, "truncated", 1, 2);
 
             for (String topic : BLOCKED) {
                 String obstacle = cluster.log(2, topic).toString();
@@ -45,7 +52,9 @@ class StalledReplicasTest {
                 assertThat(finding(cluster, 2, "not started on this node")).contains(obstacle);
             }
             await(() -> finding(cluster, 2, "corrupt-0 from node 1 to node 2").contains("corrupt from offset 0"));
+            await(() -> finding(cluster, 2, "truncated-0 from node 1 to node 2").contains(truncated.toString()));
 
+            // These share their connection with the two damaged partitions.
             for (String topic : BLOCKED) {
                 Files.delete(cluster.log(2, topic));
                 cluster.awaitInSync(topic);
@@ -55,9 +64,31 @@ class StalledReplicasTest {
         }
     }
 
-    private static void addNode2(RestartableCluster cluster, String topic) throws Exception {
+    @Test
+    void aSegmentThatIsTruncatedUnderItsLeaderIsRepairedFromAnotherReplica() throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 3, SETTINGS)) {
+            cluster.create("sealed", List.of(1, 3), Map.of("segment.bytes", "1048576"));
+            List<String> sealed = cluster.write("sealed", "r", 6, 250_000);
+            DamagedReplicasTest.halve(cluster.segments(1, "sealed").getFirst());
+            cluster.assertValues("sealed", sealed);
+
+            // The small one is copied into its request, and the large one is sent from the file.
+            for (int bytes : List.of(1_000, 100_000)) {
+                String topic = "active-" + bytes;
+                cluster.create(topic, List.of(1, 3), Map.of());
+                List<String> values = cluster.write(topic, "r", 3, bytes);
+                DamagedReplicasTest.halve(cluster.segments(1, topic).getFirst());
+                reassign(cluster, topic, 1, 3, 2);
+                cluster.awaitPartition(topic, partition -> partition.isr().size() == 3);
+                cluster.assertValues(topic, values);
+                await(() -> finding(cluster, 1, "damaged on this node").isEmpty());
+            }
+        }
+    }
+
+    private static void reassign(RestartableCluster cluster, String topic, Integer... replicas) throws Exception {
         try (Admin admin = cluster.admin()) {
-            NewPartitionReassignment target = new NewPartitionReassignment(List.of(1, 2));
+            NewPartitionReassignment target = new NewPartitionReassignment(List.of(replicas));
             admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), Optional.of(target)))
                     .all()
                     .get();

@@ -68,6 +68,9 @@ final class FollowerSession {
         EpochEnd diverging = diverging(log, position);
         Records records =
                 diverging == null ? records(partition, log, position.offset(), maxBytes) : MemoryRecords.EMPTY;
+        if (leader.readError(follower).isPresent()) {
+            UnreadableRecords.check(records);
+        }
         OptionalLong damage = records.sizeInBytes() > 0
                 ? verifyIfRepeated(partition, log, position.offset(), maxBytes)
                 : OptionalLong.empty();
@@ -77,6 +80,20 @@ final class FollowerSession {
             leader.clearReadError(follower);
         }
         return new Response(leader.fetchResult(diverging), records);
+    }
+
+    /** Until a {@link #read} works again, each one checks its records, also in the follower's next session. */
+    void onReadFailure(LeaderReplica leader, long offset, KafkaException failure) {
+        if (leader.setReadError(follower, String.valueOf(failure.getMessage()))) {
+            LOG.warn(
+                    "{}: cannot replicate to node {}, will retry: {}",
+                    leader.log().topicPartition(),
+                    follower,
+                    failure.getMessage());
+        }
+        if (UnreadableRecords.isTruncation(failure)) {
+            leader.log().replica().markDamaged(offset);
+        }
     }
 
     private Records records(PartitionId partition, PartitionLog log, long offset, int maxBytes) {

@@ -174,7 +174,12 @@ final class ReplicaSender {
                     sentSequence = prepared.request.sequence();
                     linger.onSend(prepared.bytes, now());
                 }
-                writer.write(prepared.request, prepared.records, prepared.bytes);
+                try {
+                    writer.write(prepared.request, prepared.records, prepared.bytes);
+                } catch (IOException | KafkaException e) {
+                    findUnreadable(prepared);
+                    throw e;
+                }
             }
         } catch (IOException e) {
             LOG.debug("replication to node {} stopped: {}", follower.node(), e.toString());
@@ -184,6 +189,28 @@ final class ReplicaSender {
             LOG.error("replication to node {} failed, closing the connection", follower.node(), e);
         } finally {
             stream.close();
+        }
+    }
+
+    /** Keeps a partition whose segment has broken this connection from breaking the next one. */
+    private void findUnreadable(Prepared failed) {
+        Iterator<Records> records = failed.records.iterator();
+        for (ReplicateRequest.Part part : failed.request.parts()) {
+            try {
+                if (part.bytes() > 0) {
+                    UnreadableRecords.check(records.next());
+                }
+            } catch (KafkaException e) {
+                onReadFailure(part.partition(), part.position(), e);
+            }
+        }
+    }
+
+    private void onReadFailure(PartitionId partition, FetchPosition position, KafkaException failure) {
+        LeaderReplica leader = leaders.apply(partition);
+        // A former leader truncates its log on purpose.
+        if (leader != null && leader.leaderEpoch() == position.leaderEpoch()) {
+            session.onReadFailure(leader, position.offset(), failure);
         }
     }
 
@@ -279,13 +306,7 @@ final class ReplicaSender {
                     }
                 }
             } catch (KafkaException e) {
-                if (leader.setReadError(follower.node(), String.valueOf(e.getMessage()))) {
-                    LOG.warn(
-                            "{}: cannot replicate to node {}, will retry: {}",
-                            leader.log().topicPartition(),
-                            follower.node(),
-                            e.getMessage());
-                }
+                onReadFailure(entry.getKey(), position, e);
                 pendingUpdates.add(entry.getKey());
             }
         }

@@ -156,8 +156,9 @@ final class Segment {
     Records read(long offset, int maxBytes, long maxOffset, boolean minOneBatch) {
         int bytes = file.bytes();
         FileRecords open = file.open();
-        if (open.sizeInBytes() < bytes) {
-            throw new CorruptRecordException(file + " has " + open.sizeInBytes() + " of its " + bytes + " bytes");
+        long present = file.presentBytes(open);
+        if (present < bytes) {
+            throw new CorruptRecordException(file + " has " + present + " of its " + bytes + " bytes");
         }
         int limit = bytes;
         if (maxOffset < file.endOffset()) {

@@ -113,6 +113,17 @@ final class SegmentFile {
         return open != null ? open : openFile();
     }
 
+    /** Asks the file system, unless the file is pinned: then it is on the record path, or the log itself is truncating it. */
+    long presentBytes(FileRecords open) {
+        try {
+            long size = pinned ? Long.MAX_VALUE : open.channel().size();
+            // It may have been pinned and truncated meanwhile.
+            return pinned ? open.sizeInBytes() : Math.min(size, open.sizeInBytes());
+        } catch (IOException e) {
+            throw new KafkaStorageException(log + " cannot be read: " + e, e);
+        }
+    }
+
     private FileRecords openFile() {
         FileRecords open;
         synchronized (opening) {
