@@ -41,7 +41,12 @@ final class KafkaResults {
                     cause);
         }
         if (cause instanceof SslAuthenticationException && cause.getCause() != null) {
-            return new IOException(firstLine(cause) + ": " + firstLine(cause.getCause()), cause);
+            String reason = firstLine(cause.getCause());
+            String fix = reason.contains("certificate_required")
+                    ? "; add the ssl.keystore.* settings of a client certificate to tls/admin.properties, or to"
+                            + " the file of --client-config"
+                    : "";
+            return new IOException(firstLine(cause) + ": " + reason + fix, cause);
         }
         return new IOException(firstLine(cause), cause);
     }
