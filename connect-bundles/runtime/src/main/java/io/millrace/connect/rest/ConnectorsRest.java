@@ -148,7 +148,10 @@ final class ConnectorsRest {
     }
 
     private HttpAnswer located(HttpCall call, String name) {
-        HttpAnswer plain = Json.answer(201, statuses.info(name));
+        Map<String, Object> created = statuses.info(name);
+        // As in Kafka Connect, the response shows the connector before its start, which runs in the background.
+        created.put("tasks", List.of());
+        HttpAnswer plain = Json.answer(201, created);
         Map<String, String> headers = new LinkedHashMap<>(plain.headers());
         headers.put("Location", call.baseUrl() + "/connectors/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
         return new HttpAnswer(201, headers, plain.body());
