@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the published plugins of {@code plugin-corpus.json} on a node and on Kafka Connect, and compares the results.
- * {@code -Dcorpus=REGEX} selects plugins by artifact ID.
+ * {@code -Dcorpus=REGEX} selects plugins by artifact ID. {@code -Dcorpus.on=cluster} uses three nodes, and
+ * {@code -Dcorpus.on=kafka} a node with {@code --kafka}.
  */
 @Tag(Suite.COMPAT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -88,17 +89,36 @@ class PluginCorpusIT {
                         options);
             }
         }
-        Millrace node = closeLater(Millrace.startWith(
-                Map.of("MILLRACE_OPTS", String.join(" ", options)),
-                directory.resolve("data"),
-                settings.stream()
-                        .flatMap(setting -> Stream.of("--set", setting))
-                        .toArray(String[]::new)));
-        millrace = new CorpusRuntime("millrace", node.url(), node.bootstrap());
+        Millrace node = startNodes(settings, options);
         node.awaitPlugin("cdc");
         node.awaitPlugin("jdbc");
         command("install", FILE_CONNECTORS.toString());
         included = millrace.classes();
+    }
+
+    private Millrace startNodes(List<String> settings, List<String> jvmOptions) throws Exception {
+        String deployment = System.getProperty("corpus.on", "node");
+        assertThat(deployment).as("corpus.on").isIn("node", "cluster", "kafka");
+        Map<String, String> environment = Map.of("MILLRACE_OPTS", String.join(" ", jvmOptions));
+        List<String> options = new ArrayList<>();
+        settings.forEach(setting -> options.addAll(List.of("--set", setting)));
+        KafkaPeer external = null;
+        if (deployment.equals("kafka")) {
+            external = closeLater(KafkaPeer.format(directory.resolve("external")));
+            external.start();
+            options.addAll(List.of("--kafka", external.bootstrap()));
+        }
+        Millrace first =
+                closeLater(Millrace.startWith(environment, directory.resolve("data"), options.toArray(String[]::new)));
+        options.addAll(List.of("--join", first.bootstrap()));
+        for (int id = 2; id <= 3 && deployment.equals("cluster"); id++) {
+            closeLater(Millrace.startWith(environment, directory.resolve("data" + id), options.toArray(String[]::new)))
+                    .awaitPlugin("cdc");
+        }
+        first.await("the Connect runtime", TIMEOUT, () -> first.answers("/connectors"));
+        millrace =
+                new CorpusRuntime("millrace", first.url(), external == null ? first.bootstrap() : external.bootstrap());
+        return first;
     }
 
     /** Many plugins have no service manifests, so the worker must scan. */
