@@ -2,6 +2,7 @@ package io.millrace.cdc.copy;
 
 import io.millrace.api.health.HealthCheck;
 import io.millrace.cdc.copy.apply.Applier;
+import io.millrace.cdc.copy.apply.Cancellation;
 import io.millrace.cdc.copy.apply.Migration;
 import io.millrace.cdc.copy.apply.StateStore;
 import io.millrace.cdc.copy.plan.SourceTable;
@@ -42,6 +43,7 @@ final class RunningCopy implements HealthCheck {
     private ServiceRegistration<HealthCheck> registration;
     // Guarded by this.
     private Thread operationThread;
+    private Cancellation cancellation;
 
     RunningCopy(String name) {
         this.name = name;
@@ -114,11 +116,14 @@ final class RunningCopy implements HealthCheck {
     }
 
     synchronized Map<String, Object> start(Map<String, Object> signal) {
+        if (signal.equals(Map.of("type", "cancel"))) {
+            return cancel();
+        }
         Migration.Request request = Migration.Request.of(signal);
         Object type = signal.get("type");
-        if (operation != null && operation.get("state").equals("running")) {
-            throw new ConnectException(
-                    "copy " + name + " is busy with a " + operation.get("type") + "; wait for it to finish");
+        if (isBusy()) {
+            throw new ConnectException("copy " + name + " is busy with a " + operation.get("type")
+                    + "; wait for it to finish, or run millrace copy cancel " + name);
         }
         Migration current = migration;
         if (current == null || !taskErrors.isEmpty()) {
@@ -127,22 +132,42 @@ final class RunningCopy implements HealthCheck {
         }
         Map<String, Object> started = Map.of("id", UUID.randomUUID().toString(), "type", type, "state", "running");
         operation = started;
+        Cancellation handle = new Cancellation(current.applier());
+        cancellation = handle;
         operationThread = Thread.ofPlatform().name("copy-" + type).daemon().start(() -> {
             Map<String, Object> ended = new LinkedHashMap<>(started);
             try {
-                ended.put("result", run(current, request));
+                ended.put("result", run(current, request, handle));
                 ended.put("state", "done");
             } catch (SQLException | InterruptedException | RuntimeException | Error e) {
-                ended.putAll(Map.of("state", "failed", "error", Sql.reason(e)));
+                ended.putAll(Map.of(
+                        "state",
+                        "failed",
+                        "error",
+                        handle.isCanceled() ? "the " + type + " was canceled" : Sql.reason(e)));
             }
             operation = ended;
         });
         return started;
     }
 
-    private Map<String, Object> run(Migration current, Migration.Request request)
+    private boolean isBusy() {
+        return operation != null && operation.get("state").equals("running");
+    }
+
+    private synchronized Map<String, Object> cancel() {
+        if (!isBusy()) {
+            throw new ConnectException("copy " + name + " is not running a verify or a cutover");
+        } else if (!cancellation.cancel(operationThread)) {
+            throw new ConnectException("the cutover has already stopped copy " + name
+                    + " and will complete; run millrace copy cutover " + name + " for its result");
+        }
+        return operation;
+    }
+
+    private Map<String, Object> run(Migration current, Migration.Request request, Cancellation handle)
             throws SQLException, InterruptedException {
-        Map<String, Object> result = current.run(request);
+        Map<String, Object> result = current.run(request, handle);
         if (isFinished() && !logRemoved.await(1, TimeUnit.MINUTES)) {
             throw new SQLException(
                     "the target is ready, but the copy keeps trying to remove its slot or publication from the source: "

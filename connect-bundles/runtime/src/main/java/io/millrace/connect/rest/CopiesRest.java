@@ -30,6 +30,7 @@ final class CopiesRest {
         routes.on("POST", "/copies/*/verify", (call, path) -> start(call, path.getFirst(), "verify"));
         routes.on("POST", "/copies/*/repair", (call, path) -> start(call, path.getFirst(), "repair"));
         routes.on("POST", "/copies/*/cutover", (call, path) -> start(call, path.getFirst(), "cutover"));
+        routes.on("POST", "/copies/*/cancel", (call, path) -> start(call, path.getFirst(), "cancel"));
     }
 
     private HttpAnswer list() throws InterruptedException {
@@ -82,8 +83,11 @@ final class CopiesRest {
         }
         Map<String, Object> signal = new LinkedHashMap<>(Map.of("type", operation));
         if (Routes.hasBody(call)) {
-            Set<String> flags =
-                    operation.equals("cutover") ? Set.of("rows_only", "full", "check_only") : Set.of("rows_only");
+            Set<String> flags = switch (operation) {
+                case "cutover" -> Set.of("rows_only", "full", "check_only");
+                case "cancel" -> Set.of();
+                default -> Set.of("rows_only");
+            };
             for (Map.Entry<String, JsonNode> flag :
                     Json.body(call.body(), flags).properties()) {
                 if (!flag.getValue().isBoolean()) {

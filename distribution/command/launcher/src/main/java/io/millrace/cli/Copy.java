@@ -21,8 +21,6 @@ final class Copy {
     /** The exit code if the command ran but found a problem, as for {@code millrace status}. */
     private static final int EXIT_PROBLEM_FOUND = 3;
 
-    private static final long POLL_MS = 200;
-
     /** The options of {@code create} that become settings of the copy. */
     static final class Settings {
 
@@ -181,7 +179,8 @@ final class Copy {
             @Mixin RestTarget target,
             @Mixin Output output)
             throws IOException, InterruptedException {
-        Map<?, ?> result = run(target.rest(), name, repair ? "repair" : "verify", Map.of("rows_only", rowsOnly));
+        Map<?, ?> result =
+                new CopyOperation(target.rest(), name).run(repair ? "repair" : "verify", Map.of("rows_only", rowsOnly));
         boolean equal = Boolean.TRUE.equals(result.get("equal"));
         CopyReport.printResult(
                 result,
@@ -212,14 +211,17 @@ final class Copy {
             @Mixin RestTarget target,
             @Mixin Output output)
             throws IOException, InterruptedException {
-        Map<?, ?> result =
-                run(target.rest(), name, "cutover", Map.of("check_only", check, "full", full, "rows_only", rowsOnly));
+        Map<?, ?> result = new CopyOperation(target.rest(), name)
+                .run("cutover", Map.of("check_only", check, "full", full, "rows_only", rowsOnly));
         boolean passed = Boolean.TRUE.equals(result.get(check ? "ready_for_cutover" : "cut_over"));
         String conclusion;
         if (check) {
             conclusion = passed
                     ? "ready; stop the source's writers and run millrace copy cutover " + name
                     : "not ready for a cutover; the copy continues";
+        } else if (Boolean.TRUE.equals(result.get("repeated"))) {
+            conclusion = "copy " + name + " was already cut over" + (hasWarnings(result) ? ", with these warnings" : "")
+                    + "; nothing was compared again, and later changes of the source are not copied";
         } else if (passed) {
             conclusion = hasWarnings(result)
                     ? "the target no longer follows the source; resolve the warnings before you write to it"
@@ -231,6 +233,17 @@ final class Copy {
         }
         CopyReport.printResult(result, output, conclusion);
         return passed && !hasWarnings(result) ? 0 : EXIT_PROBLEM_FOUND;
+    }
+
+    @Command(
+            name = "cancel",
+            mixinStandardHelpOptions = true,
+            description = "Cancel a running verify or cutover. The copy continues.")
+    int cancel(@Parameters(paramLabel = "NAME") String name, @Mixin RestTarget target, @Mixin Output output)
+            throws IOException {
+        Map<?, ?> operation = new CopyOperation(target.rest(), name).cancel();
+        output.printResult("canceled the " + operation.get("type") + " of copy " + name, operation);
+        return 0;
     }
 
     private static boolean hasWarnings(Map<?, ?> result) {
@@ -252,31 +265,7 @@ final class Copy {
         return ((List<?>) result.get("warnings")).isEmpty() ? 0 : EXIT_PROBLEM_FOUND;
     }
 
-    private static Map<?, ?> run(Rest rest, String name, String operation, Map<String, Boolean> flags)
-            throws IOException, InterruptedException {
-        for (int i = 0; i < 150 && "starting".equals(((Map<?, ?>) rest.get(path(name))).get("state")); i++) {
-            Thread.sleep(POLL_MS);
-        }
-        // A node of an earlier release rejects every field.
-        Map<String, Boolean> body = new LinkedHashMap<>(flags);
-        body.values().removeIf(set -> !set);
-        Object id = ((Map<?, ?>) rest.sendJson("POST", path(name) + "/" + operation, body)).get("id");
-        while (true) {
-            Thread.sleep(POLL_MS);
-            Map<?, ?> status = (Map<?, ?>) rest.get(path(name));
-            if (!(status.get("operation") instanceof Map<?, ?> current) || !id.equals(current.get("id"))) {
-                throw new IOException(
-                        "copy " + name + " was restarted during the " + operation + "; run the command again");
-            }
-            if (current.get("result") instanceof Map<?, ?> result) {
-                return result;
-            } else if (current.get("error") != null) {
-                throw new IOException(current.get("error").toString());
-            }
-        }
-    }
-
-    private static String path(String name) {
+    static String path(String name) {
         return "/copies/" + Rest.encode(name);
     }
 }

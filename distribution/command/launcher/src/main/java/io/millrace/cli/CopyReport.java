@@ -39,6 +39,9 @@ final class CopyReport {
                         print("table " + row.get("table") + ": ", List.of(count + " new snapshot(s): " + reason)));
             }
         }
+        if (status.get("operation") instanceof Map<?, ?> operation && "running".equals(operation.get("state"))) {
+            print("running: ", List.of(operation.get("type")));
+        }
         print("warning: ", status.get("warnings"));
         tables.forEach(row -> print("warning: table " + row.get("table") + ": ", row.get("warnings")));
         tables.forEach(row -> print(

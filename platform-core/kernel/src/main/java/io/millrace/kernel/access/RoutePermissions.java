@@ -161,6 +161,7 @@ public final class RoutePermissions {
                             "DELETE /copies/*",
                             "POST /copies/*/verify",
                             "POST /copies/*/repair",
+                            "POST /copies/*/cancel",
                             "POST /copies/*/cutover"),
                     routes(
                             Permission.ADMINISTER,

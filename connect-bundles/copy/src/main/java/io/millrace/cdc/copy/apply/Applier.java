@@ -81,7 +81,7 @@ public final class Applier implements AutoCloseable {
         this.settings = settings;
         this.connections = connections;
         this.topic = topic;
-        target = settings.target().openTarget(connections);
+        target = settings.openTarget(connections);
         store = new StateStore(target, settings.id());
         StateStore.State state = store.takeOver(owner);
         for (StateStore.StoredTable stored : store.tables()) {
@@ -116,6 +116,7 @@ public final class Applier implements AutoCloseable {
             watchThread.start();
         } else {
             lateWrites.reach(cursor.reached());
+            status.cutOver(store.cutoverWarnings());
             publish();
         }
     }
@@ -150,10 +151,10 @@ public final class Applier implements AutoCloseable {
         }
     }
 
-    /** Returns the tables that the source changed between the stop for a cutover and the position. */
-    List<String> writtenAfterStop(long position) throws SQLException, InterruptedException {
+    /** Returns warnings about what the source changed between the stop for a cutover and the position. */
+    List<String> lateWrites(long position) throws SQLException, InterruptedException {
         await(lateWrites.reachedOrTimedOut(position));
-        return lateWrites.tables();
+        return lateWrites.warnings(position);
     }
 
     private void apply(Frame frame) throws SQLException, InterruptedException {
@@ -356,11 +357,9 @@ public final class Applier implements AutoCloseable {
     }
 
     /** Records the end of a cutover. */
-    void finish(Target other) throws SQLException {
-        StateStore otherStore = new StateStore(other, settings.id());
-        otherStore.requireOwner(owner);
-        otherStore.save(new StateStore.State(Phase.FINISHED, committed));
-        other.commit();
+    void finish(Target other, List<String> warnings) throws SQLException {
+        new StateStore(other, settings.id()).finish(owner, committed, warnings);
+        status.cutOver(warnings);
         phase = Phase.FINISHED;
     }
 

@@ -1,7 +1,10 @@
 package io.millrace.cdc.copy.apply;
 
+import io.millrace.cdc.copy.database.Connections;
 import io.millrace.cdc.copy.database.Database;
+import io.millrace.cdc.copy.database.Target;
 import io.millrace.cdc.copy.plan.Rules;
+import java.sql.SQLException;
 
 /**
  * The settings of a copy.
@@ -17,4 +20,10 @@ public record CopySettings(
         Rules rules,
         boolean keepDropped,
         boolean replace,
-        int snapshotThreads) {}
+        int snapshotThreads) {
+
+    /** For writing rows or definitions. */
+    Target openTarget(Connections connections) throws SQLException {
+        return target.openTargetOf(source, connections);
+    }
+}

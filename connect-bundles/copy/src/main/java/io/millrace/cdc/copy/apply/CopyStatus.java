@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -29,6 +30,7 @@ public final class CopyStatus {
     private final AtomicInteger unsettled = new AtomicInteger();
     private volatile View view = new View(List.of(), false, null);
     private volatile long progressNanos = System.nanoTime();
+    private volatile List<String> cutoverWarnings;
     private volatile Set<String> layouts = Set.of();
     private volatile Map<String, SourceTable> definitions = Map.of();
 
@@ -78,6 +80,15 @@ public final class CopyStatus {
     /** Returns the definitions that the tables in the target follow, by id. */
     public Map<String, SourceTable> definitions() {
         return definitions;
+    }
+
+    void cutOver(List<String> warnings) {
+        cutoverWarnings = warnings;
+    }
+
+    /** Empty while changes are applied. */
+    Optional<List<String>> cutoverWarnings() {
+        return Optional.ofNullable(cutoverWarnings);
     }
 
     void progressed() {

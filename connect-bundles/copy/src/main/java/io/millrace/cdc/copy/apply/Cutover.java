@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,12 +24,14 @@ final class Cutover {
     private final Applier applier;
     private final CopySettings settings;
     private final SchemaFollower schema;
+    private final Cancellation cancellation;
     private final boolean rowsOnly;
 
-    Cutover(Applier applier, SchemaFollower schema, boolean rowsOnly) {
+    Cutover(Applier applier, SchemaFollower schema, Cancellation cancellation, boolean rowsOnly) {
         this.applier = applier;
         this.settings = applier.settings();
         this.schema = schema;
+        this.cancellation = cancellation;
         this.rowsOnly = rowsOnly;
     }
 
@@ -36,10 +39,19 @@ final class Cutover {
     Map<String, Object> run(Verification verification) throws SQLException, InterruptedException {
         Map<String, Object> result =
                 new LinkedHashMap<>(Map.of("equal", true, "tables", List.of(), "warnings", List.of()));
-        if (applier.phase() == StateStore.Phase.COPYING) {
+        if (applier.phase() == StateStore.Phase.FINISHED) {
+            result.putAll(Map.of(
+                    "repeated",
+                    true,
+                    "warnings",
+                    applier.status().cutoverWarnings().orElse(List.of())));
+        } else if (applier.phase() == StateStore.Phase.COPYING) {
+            // The verification's snapshot would wait for them.
+            requireNoUncommittedWrites();
             verification.run(false);
             result = verification.toJson();
             if (verification.allowsCutover()) {
+                requireNoUncommittedWrites();
                 stopIfUnchanged(verification.rows().compared());
             }
         }
@@ -50,10 +62,26 @@ final class Cutover {
         return result;
     }
 
+    private void requireNoUncommittedWrites() throws SQLException, InterruptedException {
+        try (Source source = settings.source().openSource(settings.id(), cancellation.connections())) {
+            Optional<String> writer =
+                    source.uncommittedWrite(applier.status().definitions().values());
+            if (writer.isPresent()) {
+                throw stillWritten(List.of(writer.get()));
+            }
+        }
+    }
+
+    private static SQLException stillWritten(List<String> evidence) {
+        return new SQLException("the source is still being written"
+                + (evidence.isEmpty() ? "" : " (" + String.join(", ", evidence) + ")")
+                + "; stop its writers and run cutover again. The copy continues");
+    }
+
     private void stopIfUnchanged(Map<String, Barrier.Table> verified) throws SQLException, InterruptedException {
         Barrier barrier = applier.requestBarrier();
-        try (Source source = settings.source().openSource(settings.id(), applier.connections());
-                Target target = settings.target().openTarget(applier.connections())) {
+        try (Source source = settings.source().openSource(settings.id(), cancellation.connections());
+                Target target = settings.target().openTarget(cancellation.connections())) {
             Snapshot snapshot = RowVerification.snapshotAt(barrier, source, settings.rules());
             Map<String, Barrier.Table> now = Barrier.await(barrier.reached);
             Map<String, Planner.Choice> choices =
@@ -67,10 +95,9 @@ final class Cutover {
                     .limit(10)
                     .toList();
             if (!written.isEmpty() || !choices.keySet().equals(now.keySet())) {
-                throw new SQLException("the source is still being written"
-                        + (written.isEmpty() ? "" : " (" + String.join(", ", written) + ")")
-                        + "; stop its writers and run cutover again. The copy continues");
+                throw stillWritten(written);
             }
+            cancellation.disable();
             barrier.released.complete(true);
         } finally {
             barrier.cancel("released");
@@ -94,11 +121,11 @@ final class Cutover {
         }
         try (Source source = settings.source().openSource(settings.id(), applier.connections());
                 Target target = settings.target().openTarget(applier.connections())) {
-            applier.writtenAfterStop(source.position())
-                    .forEach(table -> warnings.add("table " + table
-                            + ": the source changed it after the copy had stopped, and the target"
-                            + " lacks these changes"));
-            applier.finish(target);
+            source.uncommittedWrite(applier.status().definitions().values())
+                    .ifPresent(writer ->
+                            warnings.add("the target lacks changes that the source may still commit: " + writer));
+            warnings.addAll(applier.lateWrites(source.position()));
+            applier.finish(target, List.copyOf(warnings));
             return List.copyOf(warnings);
         }
     }

@@ -63,7 +63,7 @@ record JobContext(
     }
 
     Target openTarget() throws SQLException {
-        Target target = settings.target().openTarget(connections);
+        Target target = settings.openTarget(connections);
         target.limitLockWaits(LOCK_TIMEOUT);
         return target;
     }

@@ -3,6 +3,7 @@ package io.millrace.cdc.copy.apply;
 import io.millrace.cdc.copy.log.Change;
 import io.millrace.cdc.copy.log.Frame;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +43,16 @@ final class LateWrites {
         return () -> System.nanoTime() - start > TIMEOUT.toNanos() || reached >= position;
     }
 
-    List<String> tables() {
-        return names.stream().sorted().toList();
+    List<String> warnings(long position) {
+        List<String> warnings = new ArrayList<>();
+        names.stream()
+                .sorted()
+                .forEach(table -> warnings.add("table " + table
+                        + ": the source changed it after the copy had stopped, and the target lacks these changes"));
+        if (reached < position) {
+            warnings.add(
+                    "the end of the source's log could not be read; check that nothing wrote to the source during the cutover");
+        }
+        return warnings;
     }
 }

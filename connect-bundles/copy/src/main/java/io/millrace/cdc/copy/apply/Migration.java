@@ -32,8 +32,8 @@ public final class Migration implements AutoCloseable {
             Type type = Stream.of(Type.values())
                     .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(signal.get("type")))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new ConfigException("unknown signal type; use verify, repair, check or cutover"));
+                    .orElseThrow(() ->
+                            new ConfigException("unknown signal type; use verify, repair, check, cutover or cancel"));
             return new Request(
                     type,
                     flag(signal, "full") || type == Type.VERIFY || type == Type.REPAIR,
@@ -63,13 +63,15 @@ public final class Migration implements AutoCloseable {
         schemaThread = Thread.ofPlatform().name("copy-schema").daemon().start(schema);
     }
 
-    public Map<String, Object> run(Request request) throws SQLException, InterruptedException {
+    public Map<String, Object> run(Request request, Cancellation cancellation)
+            throws SQLException, InterruptedException {
         schema.lock.lockInterruptibly();
         try {
-            RowVerification rows = new RowVerification(applier, baselines, request.full() ? null : topics);
+            RowVerification rows =
+                    new RowVerification(applier, cancellation.connections(), baselines, request.full() ? null : topics);
             Verification verification = new Verification(applier, schema, rows, request.rowsOnly());
             if (request.type() == Request.Type.CUTOVER) {
-                return new Cutover(applier, schema, request.rowsOnly()).run(verification);
+                return new Cutover(applier, schema, cancellation, request.rowsOnly()).run(verification);
             }
             verification.run(request.type() == Request.Type.REPAIR);
             return verification.toJson();
@@ -84,7 +86,7 @@ public final class Migration implements AutoCloseable {
 
     /** Returns the objects that the target lacks; empty until the schema has been copied once. */
     public Optional<List<String>> schemaWarnings() {
-        return schema.warnings();
+        return applier.status().cutoverWarnings().or(schema::warnings);
     }
 
     public Optional<String> schemaError() {

@@ -1,5 +1,6 @@
 package io.millrace.cdc.copy.apply;
 
+import io.millrace.cdc.copy.database.Connections;
 import io.millrace.cdc.copy.database.Snapshot;
 import io.millrace.cdc.copy.database.Source;
 import io.millrace.cdc.copy.database.Target;
@@ -40,6 +41,7 @@ final class RowVerification {
     private record Sides(Source source, Snapshot snapshot, Target target, IncrementalComparison changes) {}
 
     private final Applier applier;
+    private final Connections connections;
     private final CopySettings settings;
     private final Map<String, IncrementalComparison.Baseline> baselines;
     private final Supplier<FrameSource> topics;
@@ -55,8 +57,12 @@ final class RowVerification {
      * @param topics null if all rows must be compared
      */
     RowVerification(
-            Applier applier, Map<String, IncrementalComparison.Baseline> baselines, Supplier<FrameSource> topics) {
+            Applier applier,
+            Connections connections,
+            Map<String, IncrementalComparison.Baseline> baselines,
+            Supplier<FrameSource> topics) {
         this.applier = applier;
+        this.connections = connections;
         this.settings = applier.settings();
         this.baselines = baselines;
         this.topics = topics;
@@ -107,8 +113,8 @@ final class RowVerification {
 
     /** @return false if a table must be retried because its schema was changing */
     private boolean round() throws SQLException, InterruptedException {
-        try (Source source = settings.source().openSource(settings.id(), applier.connections());
-                Target target = settings.target().openTarget(applier.connections())) {
+        try (Source source = settings.source().openSource(settings.id(), connections);
+                Target target = settings.target().openTarget(connections)) {
             Barrier barrier = applier.requestBarrier();
             Snapshot snapshot;
             Map<String, Barrier.Table> tables;

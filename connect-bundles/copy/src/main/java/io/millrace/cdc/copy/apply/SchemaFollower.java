@@ -91,7 +91,7 @@ final class SchemaFollower implements Runnable {
         }
         CopySettings settings = applier.settings();
         try (Source source = settings.source().openSource(settings.id(), applier.connections());
-                Target target = settings.target().openTarget(applier.connections())) {
+                Target target = settings.openTarget(applier.connections())) {
             StateStore store = new StateStore(target, settings.id());
             store.requireOwner(applier.owner());
             target.commit();

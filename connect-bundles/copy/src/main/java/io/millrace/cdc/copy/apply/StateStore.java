@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 public final class StateStore {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String CUTOVER_WARNINGS = "cutover";
 
     /** After {@code COPYING} no change is applied any more. */
     public enum Phase {
@@ -106,6 +107,26 @@ public final class StateStore {
 
     void save(State state) throws SQLException {
         sql.update("UPDATE " + copies + " SET state = ? WHERE id = ?", write(state), copyId);
+    }
+
+    /** Commits the end of a cutover. */
+    void finish(String owner, Cursor cursor, List<String> warnings) throws SQLException {
+        ObjectStore outcome = new ObjectStore(target, copyId, CUTOVER_WARNINGS);
+        outcome.create();
+        requireOwner(owner);
+        for (String warning : warnings) {
+            outcome.put(new ObjectStore.Entry(warning, null, ObjectStore.State.REFUSED, null, null, null, null));
+        }
+        save(new State(Phase.FINISHED, cursor));
+        target.commit();
+    }
+
+    /** Ends the transaction. */
+    List<String> cutoverWarnings() throws SQLException {
+        Set<String> warnings =
+                new ObjectStore(target, copyId, CUTOVER_WARNINGS).entries().keySet();
+        target.commit();
+        return List.copyOf(warnings);
     }
 
     List<StoredTable> tables() throws SQLException {
@@ -194,13 +215,13 @@ public final class StateStore {
     /** Deletes the copy's state. The copied tables remain. */
     public void delete() throws SQLException {
         if (exists()) {
-            if (target.engine() != Engine.POSTGRESQL) {
-                target.release(
-                        copyId,
-                        tables().stream()
-                                .map(table -> table.plan().target().name())
-                                .toList());
-            }
+            target.release(
+                    copyId,
+                    target.engine() == Engine.POSTGRESQL
+                            ? List.of()
+                            : tables().stream()
+                                    .map(table -> table.plan().target().name())
+                                    .toList());
             sql.update("DELETE FROM " + copies + " WHERE id = ?", copyId);
             deleteTables();
         }

@@ -11,10 +11,20 @@ import java.util.List;
 public final class Connections implements AutoCloseable {
 
     private final List<Sql> open = new ArrayList<>();
+    private final Connections parent;
     private boolean closed;
 
+    public Connections() {
+        this(null);
+    }
+
+    /** @param parent closing it also aborts these connections */
+    public Connections(Connections parent) {
+        this.parent = parent;
+    }
+
     public synchronized Sql add(Connection connection) throws SQLException {
-        Sql sql = new Sql(connection);
+        Sql sql = parent == null ? new Sql(connection) : parent.add(connection);
         if (closed) {
             sql.close();
             throw new SQLException("the copy is stopping", "08003");

@@ -10,6 +10,11 @@ public interface Database {
 
     Target openTarget(Connections connections) throws SQLException;
 
+    /** Opens a target that evaluates expressions as the source does. It may print timestamps with another offset. */
+    default Target openTargetOf(Database source, Connections connections) throws SQLException {
+        return openTarget(connections);
+    }
+
     /** The URL without password and parameters. */
     String displayUrl();
 }

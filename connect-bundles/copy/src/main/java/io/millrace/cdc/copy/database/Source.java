@@ -7,8 +7,10 @@ import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -72,6 +74,12 @@ public interface Source extends AutoCloseable {
      * @param wanted the tables that will be read
      */
     Snapshot snapshot(Predicate<TableName> wanted, Duration timeout) throws SQLException;
+
+    /**
+     * Describes an open or prepared transaction that has written one of the tables, which no snapshot shows. Gives it a
+     * moment to end.
+     */
+    Optional<String> uncommittedWrite(Collection<SourceTable> tables) throws SQLException, InterruptedException;
 
     /** Whether the log is still complete from this position on. The other values are from {@link ChangeLog}. */
     boolean canResume(long position, long logId, long lastCommit) throws SQLException;

@@ -50,7 +50,7 @@ public interface Target extends AutoCloseable {
     default void adopt(TableName table) throws SQLException {}
 
     /** Restores what the copy has suspended in the target. Call before its state is deleted. */
-    default void release(String copyId, List<TableName> tables) throws SQLException {}
+    void release(String copyId, List<TableName> tables) throws SQLException;
 
     /**
      * Tests the table's definition in a dry run that leaves nothing behind.

@@ -60,7 +60,7 @@ public final class MysqlSchema implements SchemaCopy {
 
     @Override
     public Findings check(List<TablePlan> plans) throws SQLException {
-        design(plans);
+        design(plans, false);
         return new Findings(List.of(), warnings());
     }
 
@@ -132,6 +132,10 @@ public final class MysqlSchema implements SchemaCopy {
 
     /** Returns the stored objects that the target should have, and starts a new list of omissions. */
     private List<StoredObject> design(List<TablePlan> plans) throws SQLException {
+        return design(plans, true);
+    }
+
+    private List<StoredObject> design(List<TablePlan> plans, boolean created) throws SQLException {
         omissions.clear();
         if (!fromMysql) {
             return List.of();
@@ -144,7 +148,11 @@ public final class MysqlSchema implements SchemaCopy {
                 plans);
         List<StoredObject> all =
                 new ArrayList<>(new StoredObjects(source.sql()).read().values());
-        if (!new Visibility(source.sql()).hiddenKinds().contains(StoredObject.GRANT)) {
+        Set<String> hidden = new Visibility(source.sql()).hiddenKinds();
+        if (created) {
+            new DroppedObjects(target, copyId).update(all, hidden);
+        }
+        if (!hidden.contains(StoredObject.GRANT)) {
             all.addAll(Grants.read(source.sql(), target, design.targetNames()));
         }
         return design.design(all, omissions);
@@ -230,7 +238,11 @@ public final class MysqlSchema implements SchemaCopy {
     }
 
     private List<StoredObject> suspended(List<TablePlan> plans) throws SQLException {
-        return new SuspendedObjects(target).list(owners(plans));
+        Set<String> dropped = new DroppedObjects(target, copyId).labels();
+        return new SuspendedObjects(target)
+                .list(owners(plans)).stream()
+                        .filter(object -> !dropped.contains(object.label()))
+                        .toList();
     }
 
     /** Returns the keys that the table lacks and can get. A prepared table may have one under another name. */

@@ -16,10 +16,12 @@ import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -107,11 +109,24 @@ final class MysqlSource implements Source {
             Thread.currentThread().interrupt();
             throw new SQLException("interrupted", e);
         }
-        if (engine == Engine.MYSQL
-                && server.grants().stream().noneMatch(grant -> grant.matches(".*(LOCK TABLES|ALL PRIVILEGES).*"))) {
-            problems.add("a snapshot locks its table for a moment; run "
-                    + server.grant("LOCK TABLES", engine.quote(database.url.database()) + ".*"));
+        if (engine == Engine.MYSQL) {
+            problems.addAll(missingLockGrant("a snapshot locks its table for a moment"));
         }
+    }
+
+    @Override
+    public List<String> warnings() {
+        return engine == Engine.MARIADB
+                ? missingLockGrant(
+                        "the cutover will scan the source's tables to rule out open transactions, which takes long for large tables")
+                : List.of();
+    }
+
+    private List<String> missingLockGrant(String reason) {
+        return server.grants().stream().anyMatch(grant -> grant.matches(".*(LOCK TABLES|ALL PRIVILEGES).*"))
+                ? List.of()
+                : List.of(
+                        reason + "; run " + server.grant("LOCK TABLES", engine.quote(database.url.database()) + ".*"));
     }
 
     @Override
@@ -203,6 +218,22 @@ final class MysqlSource implements Source {
             long position = position();
             sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
             return new MysqlSnapshot(sql, engine, catalog, position);
+        } catch (SQLException e) {
+            throw Sql.isLockTimeout(e)
+                    ? new SQLException(
+                            "a snapshot locks the source's tables for a moment, and a transaction that has written one of them does not end; "
+                                    + LockProbe.WHERE_TO_LOOK,
+                            e.getSQLState(),
+                            e.getErrorCode(),
+                            e)
+                    : e;
+        }
+    }
+
+    @Override
+    public Optional<String> uncommittedWrite(Collection<SourceTable> tables) throws SQLException {
+        try (Sql probe = database.connect(connections)) {
+            return new LockProbe(probe).lastingWriter(tables);
         }
     }
 

@@ -151,7 +151,8 @@ final class MysqlTarget implements Target {
     @Override
     public void release(String copyId, List<TableName> tables) throws SQLException {
         limitLockWaits(Duration.ofSeconds(10));
-        new SuspendedObjects(this).restore(SuspendedObjects.owners(this, copyId, tables));
+        new SuspendedObjects(this)
+                .restore(SuspendedObjects.owners(this, copyId, tables), new DroppedObjects(this, copyId).labels());
         PreparedTables prepared = new PreparedTables(this);
         for (TableName table : tables) {
             prepared.remove(table);

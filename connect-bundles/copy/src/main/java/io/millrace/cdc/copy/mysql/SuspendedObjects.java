@@ -93,10 +93,11 @@ final class SuspendedObjects {
     }
 
     /** Creates those whose names are still free, and forgets them all if that succeeds. */
-    void restore(Set<String> owners) throws SQLException {
+    void restore(Set<String> owners, Set<String> droppedInSource) throws SQLException {
         StoredObjects objects = new StoredObjects(target.sql());
         for (StoredObject object : list(owners)) {
             if (state.get(object.label()).state() == ObjectStore.State.AT_CUTOVER
+                    && !droppedInSource.contains(object.label())
                     && objects.show(object.kind(), object.name(), "").create() == null) {
                 try {
                     objects.create(object);

@@ -3,6 +3,7 @@ package io.millrace.cdc.copy.postgres;
 import io.millrace.cdc.copy.plan.Dependency;
 import io.millrace.cdc.copy.plan.SourceTable;
 import io.millrace.cdc.copy.plan.SourceTable.Constraint;
+import io.millrace.cdc.copy.postgres.schema.Keywords;
 import io.millrace.database.postgres.PostgresTable;
 import io.millrace.database.postgres.PostgresTables;
 import io.millrace.database.sql.Engine;
@@ -124,7 +125,7 @@ final class PostgresCatalog {
             Draft draft = draft(row);
             draft.file = row.getLong(2);
             draft.bound = row.getString(3);
-            draft.partitionKey = row.getString(4);
+            draft.partitionKey = Keywords.quote(row.getString(4));
             draft.publication = row.getLong(5);
         };
         sql.each(STORAGE.formatted(CopyPublication.VERSION, filter), storage, publication);
@@ -156,7 +157,7 @@ final class PostgresCatalog {
                                 Constraint.Kind.OTHER_CONSTRAINT,
                                 Sql.array(row, 5),
                                 false,
-                                row.getString(4)));
+                                Keywords.quote(row.getString(4))));
             } else {
                 Matcher options = FOREIGN_KEY_OPTIONS.matcher(definition);
                 boolean temporal = definition.replaceAll("\"[^\"]*\"", "").contains(", PERIOD ");
@@ -226,7 +227,7 @@ final class PostgresCatalog {
                 column.collation(),
                 notNull,
                 generated ? null : column.expression(),
-                generated ? "GENERATED ALWAYS AS (" + column.expression() + ") " + storage : null,
+                generated ? "GENERATED ALWAYS AS (" + Keywords.quote(column.expression()) + ") " + storage : null,
                 identityOptions == null ? null : "GENERATED " + when + " AS IDENTITY (" + identityOptions + ")");
     }
 
@@ -243,7 +244,8 @@ final class PostgresCatalog {
                 : Stream.concat(index.columns().stream(), index.mentioned().stream())
                         .distinct()
                         .toList();
-        return new Constraint(index.name(), kind, columns, plain && index.immediate(), index.definition());
+        return new Constraint(
+                index.name(), kind, columns, plain && index.immediate(), Keywords.quote(index.definition()));
     }
 
     private static String problem(PostgresTable table, boolean full) {

@@ -5,6 +5,7 @@ import io.millrace.cdc.copy.database.Database;
 import io.millrace.cdc.copy.database.RowSink;
 import io.millrace.cdc.copy.database.Source;
 import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.postgres.schema.DatabaseSettings;
 import io.millrace.cdc.copy.postgres.schema.PgDump;
 import io.millrace.database.postgres.DriverOptions;
 import io.millrace.database.sql.DatabaseUrl;
@@ -29,6 +30,7 @@ public final class PostgresDatabase implements Database {
         SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('transaction_timeout', 'idle_session_timeout')\
         """;
 
+    private static final String SET_TIME_ZONE = "SELECT set_config('TimeZone', ?, false)";
     private static final List<String> FIXED_DRIVER_SETTINGS = List.of(
             "binaryTransfer", "binaryTransferEnable", "preferQueryMode", "replication", "autosave", "stringtype");
 
@@ -73,6 +75,24 @@ public final class PostgresDatabase implements Database {
     @Override
     public Target openTarget(Connections connections) throws SQLException {
         return new PostgresTarget(connect(connections, false));
+    }
+
+    /**
+     * Checks, index expressions and materialized views may depend on the time zone. While the source is down, the
+     * target's own zone applies, so that the changes in the topic still arrive.
+     */
+    @Override
+    public Target openTargetOf(Database source, Connections connections) throws SQLException {
+        if (!(source instanceof PostgresDatabase origin)) {
+            return openTarget(connections);
+        }
+        Sql sql = connect(connections, false);
+        try (Sql other = origin.connect(connections, false)) {
+            sql.text(SET_TIME_ZONE, new DatabaseSettings(other).timeZone());
+        } catch (SQLException _) {
+            sql.text(SET_TIME_ZONE, new DatabaseSettings(sql).timeZone());
+        }
+        return new PostgresTarget(sql);
     }
 
     @Override

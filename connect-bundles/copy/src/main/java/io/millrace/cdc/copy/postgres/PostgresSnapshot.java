@@ -71,7 +71,8 @@ final class PostgresSnapshot implements Snapshot {
                         ? new SQLException(
                                 "a snapshot waits for all running transactions of the source server, and one has run"
                                         + " for more than "
-                                        + timeout.toSeconds() + " s; see pg_stat_activity",
+                                        + timeout.toSeconds() + " s (" + new OpenTransactions(sql).oldest()
+                                        + "); see pg_stat_activity",
                                 e.getSQLState(),
                                 e)
                         : e;

@@ -20,9 +20,11 @@ import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -201,6 +203,14 @@ final class PostgresSource implements Source {
     @Override
     public Snapshot snapshot(Predicate<TableName> wanted, Duration timeout) throws SQLException {
         return PostgresSnapshot.start(database, name, connections, sql, timeout);
+    }
+
+    @Override
+    public Optional<String> uncommittedWrite(Collection<SourceTable> tables) throws SQLException, InterruptedException {
+        return new OpenTransactions(sql)
+                .lastingWriter(tables.stream()
+                        .mapToLong(table -> Long.parseLong(table.id()))
+                        .toArray());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.millrace.cdc.copy.plan.TargetTable;
 import io.millrace.cdc.copy.plan.TargetTable.Phase;
 import io.millrace.cdc.copy.plan.TargetTable.Step;
 import io.millrace.cdc.copy.postgres.schema.Dependents;
+import io.millrace.cdc.copy.postgres.schema.SuspendedObjects;
 import io.millrace.database.sql.Engine;
 import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
@@ -135,6 +136,11 @@ final class PostgresTarget implements Target {
         return sql.text("SELECT 1 WHERE row_security_active(?)", table) == null
                 ? sql.text("SELECT 1 FROM ONLY " + table + " LIMIT 1") == null
                 : sql.text("SELECT pg_relation_size(?::regclass)", table).equals("0");
+    }
+
+    @Override
+    public void release(String copyId, List<TableName> tables) throws SQLException {
+        new SuspendedObjects(this, copyId).restore();
     }
 
     @Override

@@ -105,6 +105,26 @@ class CopyPostgresSchemaIT extends CopyFixture {
     }
 
     @Test
+    void deletingACopyRestoresWhatItTurnedOffInAPreparedTarget() throws Exception {
+        String user = ordinaryUser();
+        source.run(
+                "GRANT ALL ON SCHEMA public TO " + user,
+                "SET ROLE " + user,
+                SHOP,
+                ROWS,
+                "ALTER TABLE orders ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
+                "REVOKE UPDATE ON orders FROM " + user);
+        restoreInto(target);
+        String prepared = ServerDumps.schema(target);
+        create("target", target.url().replace("//postgres@", "//" + user + "@"));
+        assertReady();
+        assertThat(ServerDumps.schema(target)).isNotEqualTo(prepared);
+
+        deleteCopies();
+        assertThat(ServerDumps.schema(target)).isEqualTo(prepared);
+    }
+
+    @Test
     void aRoutineNeverGetsTheRightsOfTheCopysUser() throws Exception {
         String user = ordinaryUser();
         source.run(SHOP, "CREATE FUNCTION who() RETURNS name SECURITY DEFINER LANGUAGE sql AS 'SELECT current_user'");

@@ -114,7 +114,7 @@ final class CatalogFacts {
                 Objects.requireNonNullElse(row.getString("aspect"), ""),
                 value,
                 form,
-                row.getString("text"),
+                Keywords.quote(row.getString("text")),
                 subjects.get(row.getString("other")));
     }
 

@@ -56,7 +56,7 @@ final class DdlSession {
     static <T> T read(Sql sql, Query<T> query) throws SQLException {
         boolean idle = sql.connection().getAutoCommit();
         sql.execute((idle ? "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; " : "SAVEPOINT reading; ") + SETTINGS
-                + "; SET LOCAL lock_timeout = '30s'");
+                + "; SET LOCAL lock_timeout = '30s'; SET LOCAL TimeZone = 'UTC'");
         try {
             return query.run();
         } finally {

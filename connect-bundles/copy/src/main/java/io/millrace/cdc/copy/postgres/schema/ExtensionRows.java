@@ -99,6 +99,7 @@ final class ExtensionRows {
                 sql.text("SELECT setval(?::regclass, ?::bigint, ?::boolean)", table.quoted(), state[1], state[3]);
                 return;
             }
+            sql.execute("SET LOCAL TimeZone = 'UTC'");
             Set<String> found =
                     new HashSet<>(sql.list("SELECT md5(line) FROM " + table.rows(), row -> row.getString(1)));
             Set<String> obsolete =

@@ -47,11 +47,13 @@ public final class ForeignKeys {
     private final Target target;
     private final Sql sql;
     private final ObjectStore store;
+    private final SuspendedObjects suspended;
 
     public ForeignKeys(Target target, String copyId) {
         this.target = target;
         this.sql = target.sql();
         this.store = new ObjectStore(target, copyId, SECTION);
+        this.suspended = new SuspendedObjects(target, copyId);
     }
 
     /** Returns a warning if the cutover will have to validate keys. */
@@ -91,7 +93,10 @@ public final class ForeignKeys {
 
     /** Adds the keys that are still missing, and returns warnings. */
     public List<String> complete(List<TablePlan> plans) throws SQLException {
-        return reconcile(new DdlSession(target, DdlSession.Mode.CUTOVER), keys(plans), false);
+        List<String> warnings = reconcile(new DdlSession(target, DdlSession.Mode.CUTOVER), keys(plans), false);
+        suspended.forgetAll();
+        target.commit();
+        return warnings;
     }
 
     private List<String> reconcile(DdlSession session, List<Key> keys, boolean repair) throws SQLException {
@@ -103,6 +108,7 @@ public final class ForeignKeys {
                 session.attempt(entry.object(), () -> {
                     DdlSession.succeeds(sql, () -> sql.execute(entry.undo()));
                     store.remove(entry.object());
+                    suspended.forget(entry.object());
                 });
                 entries.remove(entry.object());
             }
@@ -133,6 +139,7 @@ public final class ForeignKeys {
             session.attempt(key.object(), () -> {
                 if (stamp(key) != null) {
                     sql.execute(key.step().undo());
+                    suspended.add(key.object(), key.step().sql());
                 }
                 store.put(key.entry(State.AT_CUTOVER, null));
             });

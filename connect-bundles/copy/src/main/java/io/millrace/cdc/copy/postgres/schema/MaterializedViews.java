@@ -3,10 +3,13 @@ package io.millrace.cdc.copy.postgres.schema;
 import io.millrace.cdc.copy.database.ObjectStore;
 import io.millrace.cdc.copy.database.ObjectStore.Entry;
 import io.millrace.cdc.copy.database.ObjectStore.State;
+import io.millrace.database.sql.Digest;
 import io.millrace.database.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Refreshes a materialized view of the target when it is new, and when the source has refreshed its own. */
 final class MaterializedViews {
@@ -15,6 +18,12 @@ final class MaterializedViews {
 
     private static final Duration CUTOVER_BUDGET = Duration.ofMillis(500);
     private static final String CANCELED = "57014";
+    /** Its query must give the result that an application's session gets. */
+    private static final String USUAL_SETTINGS = Stream.of(
+                    "search_path", "row_security", "IntervalStyle", "lc_monetary", "bytea_output")
+            .map(name -> "SET LOCAL " + name + " TO DEFAULT; ")
+            .collect(Collectors.joining());
+
     /** A concurrent refresh keeps the file. */
     private static final String STATE = "SELECT CASE WHEN relispopulated THEN concat_ws(' ', relfilenode,"
             + " pg_stat_get_tuples_inserted(oid), pg_stat_get_tuples_deleted(oid)) END FROM pg_class WHERE oid = ?::oid";
@@ -32,6 +41,7 @@ final class MaterializedViews {
     /** @param counterparts each view after those that it reads */
     void follow(Map<CatalogObject, CatalogObject> counterparts, boolean repair) throws SQLException {
         Map<String, Entry> entries = store.entries();
+        String settings = Digest.of(session.sql.text("SHOW TimeZone") + new DatabaseSettings(session.sql).settings());
         long deadline = System.nanoTime() + CUTOVER_BUDGET.toNanos();
         for (CatalogObject view : counterparts.keySet().stream()
                 .filter(object -> object.is("materialized view"))
@@ -41,13 +51,11 @@ final class MaterializedViews {
                     "contents of " + view.name(),
                     null,
                     State.COPIED,
-                    counterparts.get(view).id(),
+                    counterparts.get(view).id() + " " + settings,
                     state,
                     null,
                     null);
-            // The functions that it calls may rely on the usual search path.
-            String refresh = "SET LOCAL search_path TO DEFAULT; SET LOCAL row_security = on; REFRESH "
-                    + view.reference() + (state == null ? " WITH NO DATA" : "");
+            String refresh = USUAL_SETTINGS + "REFRESH " + view.reference() + (state == null ? " WITH NO DATA" : "");
             if (!entry.equals(entries.remove(entry.object())) || repair) {
                 String refusal = session.attempt(entry.object(), () -> session.sql.execute(refresh));
                 store.put(refusal == null ? entry : entry.with(State.REFUSED, refusal));

@@ -23,17 +23,20 @@ final class ObjectCopy {
 
     static final String SECTION = "objects";
 
+    private static final Map<String, String> ENABLE =
+            Map.of("O", " ENABLE ", "A", " ENABLE ALWAYS ", "R", " ENABLE REPLICA ");
     private static final String RESTRICTIONS = """
-        SELECT statement FROM CAST(? AS text) t, pg_class, LATERAL (
-          SELECT format('ALTER TABLE %s NO FORCE ROW LEVEL SECURITY', t) WHERE relforcerowsecurity
-          UNION ALL SELECT format('GRANT %s ON %s TO %s', privilege, t, relowner::regrole)
-            FROM unnest('{INSERT,UPDATE,DELETE,TRUNCATE}'::text[]) privilege WHERE NOT relacl @> makeaclitem(relowner, relowner, privilege, false)) s(statement)
+        SELECT lift, restore FROM CAST(? AS text) t, pg_class, LATERAL (
+          SELECT format('ALTER TABLE %s NO FORCE ROW LEVEL SECURITY', t), format('ALTER TABLE %s FORCE ROW LEVEL SECURITY', t) WHERE relforcerowsecurity
+          UNION ALL SELECT format('GRANT %s ON %s TO %s', privilege, t, relowner::regrole), format('REVOKE %s ON %s FROM %s', privilege, t, relowner::regrole)
+            FROM unnest('{INSERT,UPDATE,DELETE,TRUNCATE}'::text[]) privilege WHERE NOT relacl @> makeaclitem(relowner, relowner, privilege, false)) s(lift, restore)
         WHERE oid = to_regclass(?)
         """;
 
     private final DdlSession session;
     private final Sql sql;
     private final ObjectStore store;
+    private final SuspendedObjects suspended;
     private final SourceSchema source;
     private final DdlSession.Query<Set<String>> comparison;
     private final Map<String, String> undropped = new TreeMap<>();
@@ -48,6 +51,7 @@ final class ObjectCopy {
         this.session = session;
         this.sql = session.sql;
         this.store = new ObjectStore(session.target, copyId, SECTION);
+        this.suspended = new SuspendedObjects(session.target, copyId);
         this.source = source;
         this.comparison = comparison;
     }
@@ -277,15 +281,23 @@ final class ObjectCopy {
     private void liftRestrictions() throws SQLException {
         for (TablePlan plan : source.plans()) {
             String table = Engine.POSTGRESQL.quote(plan.target().name());
-            List<String> statements = sql.list(RESTRICTIONS, row -> row.getString(1), table, table);
+            Map<String, String> statements = new TreeMap<>();
+            sql.each(RESTRICTIONS, row -> statements.put(row.getString(1), row.getString(2)), table, table);
             if (!statements.isEmpty() && session.target.isPrepared(plan.target())) {
-                statements.retainAll(source.sql()
-                        .list(
-                                RESTRICTIONS,
-                                row -> row.getString(1),
-                                table,
-                                Engine.POSTGRESQL.quote(plan.source().name())));
-                session.attempt("table " + plan.target().name(), () -> sql.execute(String.join("; ", statements)));
+                statements
+                        .keySet()
+                        .retainAll(source.sql()
+                                .list(
+                                        RESTRICTIONS,
+                                        row -> row.getString(1),
+                                        table,
+                                        Engine.POSTGRESQL.quote(plan.source().name())));
+                session.attempt("table " + plan.target().name(), () -> {
+                    for (Map.Entry<String, String> statement : statements.entrySet()) {
+                        sql.execute(statement.getKey());
+                        suspended.add(statement.getValue(), statement.getValue());
+                    }
+                });
             }
         }
     }
@@ -302,9 +314,12 @@ final class ObjectCopy {
                     && session.firesOnCopiedRows(object.firing())) {
                 String table = present.tableOf(found).identity();
                 String name = found.identity().substring(0, found.identity().length() - (" on " + table).length());
-                session.attempt(
-                        object.name(),
-                        () -> sql.execute("ALTER TABLE ONLY " + table + " DISABLE " + found.type() + " " + name));
+                session.attempt(object.name(), () -> {
+                    sql.execute("ALTER TABLE ONLY " + table + " DISABLE " + found.type() + " " + name);
+                    suspended.add(
+                            object.name(),
+                            "ALTER TABLE ONLY " + table + ENABLE.get(found.firing()) + found.type() + " " + name);
+                });
             }
         }
     }

@@ -28,7 +28,7 @@ final class SchemaComparison {
 
     private static final int MAX_NAMES = 20;
     private static final String NEVER_COMPARED =
-            "roles, database settings, subscriptions, security labels, who granted a"
+            "roles, settings of the servers and for tuning, subscriptions, security labels, who granted a"
                     + " privilege, and the versions and members of extensions";
     private static final Set<String> PLANNED_ASPECTS = Set.of("", "default", "NOT NULL", "identity");
 
@@ -53,7 +53,11 @@ final class SchemaComparison {
 
     /** Reports what no copy carries, unless the user has put it into the target. */
     static List<Difference> unsupported(Sql source, Sql target, Rules rules) throws SQLException {
-        List<Difference> missing = new ArrayList<>();
+        DatabaseSettings settings = new DatabaseSettings(source);
+        List<Difference> missing = settings.missingIn(new DatabaseSettings(target));
+        if (rules.tables().isEmpty()) {
+            missing.addAll(settings.privilegesMissingIn(new DatabaseSettings(target)));
+        }
         String largeObjects = "SELECT count(*) || ':' || sum(oid::bigint) FROM pg_largeobject_metadata";
         String ids = source.text(largeObjects);
         if (ids != null && !ids.equals(target.text(largeObjects))) {

@@ -1,0 +1,15 @@
+package io.millrace.cdc.copy.postgres.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class KeywordsTest {
+    @Test
+    void onlyAColumnThatLaterVersionsTakeForAKeywordIsQuoted() {
+        String others =
+                " AND 'it''s system_user' <> \"a system_user\" AND \"system_user\" <> SYSTEM_USER || system_user_id";
+
+        assertThat(Keywords.quote("(system_user <> '$1')" + others)).isEqualTo("(\"system_user\" <> '$1')" + others);
+    }
+}
