@@ -36,7 +36,7 @@ public final class Applier implements AutoCloseable {
 
     private static final long COMMIT_NANOS = Duration.ofMillis(500).toNanos();
     private static final long MAINTAIN_NANOS = Duration.ofMillis(200).toNanos();
-    /** The interval at which progress is saved when there are no changes. */
+    /** The interval at which progress is checked and saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** How long a locked table of the target holds up the others, at each attempt. */
@@ -241,10 +241,9 @@ public final class Applier implements AutoCloseable {
                 || cursor.offset() < saved.offset()
                 || cursor.generation() != saved.generation()
                 || phase != Phase.COPYING
-                || (!cursor.equals(saved) && System.nanoTime() - savedNanos > IDLE_SAVE_NANOS)) {
+                || System.nanoTime() - savedNanos > IDLE_SAVE_NANOS) {
             target.awaitRowLocks();
-            store.requireOwner(owner);
-            store.save(new StateStore.State(phase, cursor));
+            store.advance(owner, saved, new StateStore.State(phase, cursor));
             for (TableCopy table : changed) {
                 if (table.planChanged) {
                     store.save(table.plan, table.progress());

@@ -1,6 +1,7 @@
 package io.millrace.cdc.copy.apply;
 
 import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.database.sql.TableName;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -114,6 +115,13 @@ public final class CopyStatus {
                 tables.size(),
                 tables.stream().mapToLong(status -> status.table().resets.get()).sum(),
                 unsettled.get());
+    }
+
+    List<TableName> streamingTargets() {
+        return view.tables().stream()
+                .filter(table -> table.state() == TableStatus.State.STREAMING)
+                .map(TableStatus::target)
+                .toList();
     }
 
     String attachError() {

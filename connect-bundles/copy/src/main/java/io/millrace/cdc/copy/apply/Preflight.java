@@ -14,6 +14,7 @@ import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
             side = "target " + settings.target().displayUrl();
             try (Target target = settings.target().openTarget(connections)) {
                 side = "the check failed";
-                found.check(settings, isNew, source, target, all);
+                found.check(settings, isNew, source, target, all, Upstreams.ofSource(settings, connections));
             }
         } catch (SQLException e) {
             found.problems.add(side + ": " + Sql.reason(e));
@@ -48,9 +49,16 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
         return found;
     }
 
-    private void check(CopySettings settings, boolean isNew, Source source, Target target, List<SourceTable> all)
+    private void check(
+            CopySettings settings,
+            boolean isNew,
+            Source source,
+            Target target,
+            List<SourceTable> all,
+            Map<TableName, Set<String>> upstreams)
             throws SQLException {
-        if (source.identity().equals(target.identity())) {
+        String identity = target.identity();
+        if (source.identity().equals(identity)) {
             problems.add("source and target are the same database");
             return;
         }
@@ -100,7 +108,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
         }
         // Closing the target rolls this back.
         warnings.addAll(schemaCopy.dryRun(plans));
-        Set<TableName> written = store.writtenTables();
+        Set<TableName> written = new HashSet<>(store.writers().keySet());
         for (Planner.Choice choice : choices.values()) {
             String prefix = "table " + choice.table().name() + ": ";
             if (choice.plan() == null) {
@@ -112,6 +120,12 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
                 if (!written.add(target.canonical(table.name()))) {
                     problems.add(prefix + "a copy already writes another table to " + table.name()
                             + "; rename or exclude one of them");
+                } else if (upstreams
+                                .getOrDefault(choice.table().name(), Set.of())
+                                .contains(identity)
+                        && target.exists(table.name())) {
+                    problems.add(prefix
+                            + "another copy still fills it from this target; cut that copy over or delete it first");
                 } else if (target.exists(table.name()) && !settings.replace() && !target.isPrepared(table)) {
                     problems.add(prefix + "the target already has a table " + table.name()
                             + "; drop it, rename or exclude the table, or set replace=true");

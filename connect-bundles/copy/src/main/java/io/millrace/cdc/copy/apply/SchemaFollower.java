@@ -5,6 +5,7 @@ import io.millrace.cdc.copy.database.Source;
 import io.millrace.cdc.copy.database.Target;
 import io.millrace.cdc.copy.plan.TablePlan;
 import io.millrace.database.sql.Sql;
+import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,9 @@ final class SchemaFollower implements Runnable {
         Object followed = null;
         long ended = System.nanoTime();
         try {
+            while (applier.phase() == StateStore.Phase.COPYING && !tryToSaveUpstreams()) {
+                Thread.sleep(MIN_PAUSE);
+            }
             while (applier.phase() == StateStore.Phase.COPYING) {
                 Thread.sleep(POLL_MS);
                 Object version = applier.status().schemaVersion();
@@ -59,6 +63,17 @@ final class SchemaFollower implements Runnable {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean tryToSaveUpstreams() {
+        try {
+            Upstreams.save(applier.settings(), applier.connections());
+            error = null;
+            return true;
+        } catch (SQLException | RuntimeException e) {
+            error = ++failures > QUIET_FAILURES ? "cannot record the source in the target: " + Sql.reason(e) : null;
+            return false;
         }
     }
 
@@ -82,7 +97,19 @@ final class SchemaFollower implements Runnable {
     void follow(boolean repair) throws SQLException {
         warnings = call((schema, plans) -> schema.follow(plans, repair));
         failures = 0;
-        error = null;
+        error = droppedTable();
+    }
+
+    /** The applier notices that only with the table's next change. */
+    private String droppedTable() throws SQLException {
+        try (Target target = applier.settings().target().openTarget(applier.connections())) {
+            for (TableName table : applier.status().streamingTargets()) {
+                if (!target.exists(table) && applier.status().streamingTargets().contains(table)) {
+                    return "the target has lost its table " + table + "; run verify --repair";
+                }
+            }
+            return null;
+        }
     }
 
     <T> T call(Step<T> step) throws SQLException {
@@ -93,7 +120,11 @@ final class SchemaFollower implements Runnable {
         try (Source source = settings.source().openSource(settings.id(), applier.connections());
                 Target target = settings.openTarget(applier.connections())) {
             StateStore store = new StateStore(target, settings.id());
-            store.requireOwner(applier.owner());
+            try {
+                store.requireOwner(applier.owner());
+            } catch (SQLException e) {
+                throw new SQLException("cannot write to the target: " + Sql.reason(e), e.getSQLState(), e);
+            }
             target.commit();
             List<TablePlan> plans =
                     store.tables().stream().map(StateStore.StoredTable::plan).toList();

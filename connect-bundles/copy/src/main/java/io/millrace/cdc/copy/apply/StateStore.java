@@ -11,8 +11,9 @@ import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -87,10 +88,28 @@ public final class StateStore {
 
     /** Call in every transaction that writes, just before the state is saved. */
     void requireOwner(String owner) throws SQLException {
-        if (!owner.equals(sql.text("SELECT owner FROM " + copies + " WHERE id = ? FOR UPDATE", copyId))) {
+        lock(owner);
+    }
+
+    /** Saves the state, unless the target has gone back to an earlier one. A new applier continues from there. */
+    void advance(String owner, Cursor saved, State next) throws SQLException {
+        State stored = lock(owner);
+        if (!stored.cursor().equals(saved)) {
+            throw new SQLException(
+                    "it was restored to an earlier state; the copy applies the missing changes again", "40001");
+        } else if (!stored.equals(next)) {
+            save(next);
+        }
+    }
+
+    private State lock(String owner) throws SQLException {
+        String state =
+                sql.text("SELECT state FROM " + copies + " WHERE id = ? AND owner = ? FOR UPDATE", copyId, owner);
+        if (state == null) {
             throw new SQLException(
                     "another node has taken over the copy, or its row in " + copies + " was deleted", "40001");
         }
+        return read(state, State.class);
     }
 
     SchemaComparison.Progress progress() throws SQLException {
@@ -144,16 +163,21 @@ public final class StateStore {
                 .findFirst();
     }
 
-    /** Returns the canonical names of the tables that any copy into this database still writes. */
-    Set<TableName> writtenTables() throws SQLException {
-        Set<TableName> written = new HashSet<>();
+    /** Returns the ids of the copies that still write into this database, by the canonical names of their tables. */
+    Map<TableName, String> writers() throws SQLException {
+        Map<TableName, String> written = new HashMap<>();
         if (target.exists(target.stateTable("copies"))) {
-            sql.each("SELECT c.state, t.plan FROM " + copies + " c JOIN " + tables + " t ON t.copy_id = c.id", row -> {
-                if (read(row.getString(1), State.class).phase() != Phase.FINISHED) {
-                    written.add(target.canonical(
-                            read(row.getString(2), TablePlan.class).target().name()));
-                }
-            });
+            sql.each(
+                    "SELECT c.state, t.plan, c.id FROM " + copies + " c JOIN " + tables + " t ON t.copy_id = c.id",
+                    row -> {
+                        if (read(row.getString(1), State.class).phase() != Phase.FINISHED) {
+                            written.put(
+                                    target.canonical(read(row.getString(2), TablePlan.class)
+                                            .target()
+                                            .name()),
+                                    row.getString(3));
+                        }
+                    });
         }
         return written;
     }

@@ -107,7 +107,7 @@ final class TableLoad {
         if (replaces && !context.settings().replace()) {
             throw new UnsupportedTableException(
                     "the target already has a table " + name + "; drop it, rename the table, or set replace=true");
-        } else if (store.writtenTables().contains(target.canonical(name))) {
+        } else if (store.writers().containsKey(target.canonical(name))) {
             throw new UnsupportedTableException(
                     "a copy already writes another table to " + name + "; rename or exclude one of them");
         } else if (!replaces) {

@@ -203,6 +203,10 @@ final class MysqlInventory {
         if (shown == null || (inventory.engine == Engine.MARIADB && shown.equals("NULL"))) {
             return "";
         }
+        if (inventory.engine == Engine.MYSQL && column.get("data_type").equals("timestamp") && shown.matches("\\d.*")) {
+            // The information schema has it in the time zone of the session that created the table.
+            shown = printedDefault(column, "'([^']+)'").findFirst().orElse(shown);
+        }
         String hex = shown.contains("?") || shown.startsWith("0x") ? storedDefault(column, shown) : null;
         if (hex != null) {
             return inventory.engine.literal(
@@ -231,10 +235,7 @@ final class MysqlInventory {
         }
         Stream<String> values = Stream.empty();
         if (inventory.engine == Engine.MYSQL) {
-            Pattern printed = Pattern.compile("\n  " + Pattern.quote(name) + " [^'\n]*? DEFAULT 0x(\\w+)");
-            values = query("SHOW CREATE TABLE " + table).stream()
-                    .flatMap(row -> printed.matcher(row.get("create table")).results())
-                    .map(found -> found.group(1));
+            values = printedDefault(column, "0x(\\w+)");
         } else if (shown.matches("'(?:[^']++|'')*+'")) {
             values = query("SELECT hex(DEFAULT(t." + name + ")) AS hex FROM (SELECT 1) one LEFT JOIN (SELECT " + name
                             + " FROM " + table + " LIMIT 0) t ON true")
@@ -242,6 +243,14 @@ final class MysqlInventory {
                     .map(row -> row.get("hex"));
         }
         return values.findFirst().orElse(null);
+    }
+
+    private Stream<String> printedDefault(Row column, String value) throws SQLException {
+        Pattern printed = Pattern.compile("\n  " + Pattern.quote(inventory.engine.quote(column.get("column_name")))
+                + " [^'\n]*? DEFAULT " + value);
+        return query("SHOW CREATE TABLE " + inventory.engine.quote(column.get("table_name"))).stream()
+                .flatMap(row -> printed.matcher(row.get("create table")).results())
+                .map(found -> found.group(1));
     }
 
     private String unescaped(String expression) {

@@ -57,6 +57,15 @@ final class PostgresInventory {
             FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal
           UNION ALL SELECT 'RULE', rulename, relnamespace, relname, c.oid
             FROM pg_rewrite JOIN pg_class c ON c.oid = ev_class AND relkind = 'r'
+          UNION ALL SELECT 'DEFAULT OR CONSTRAINT OF DOMAIN', typname, relnamespace, relname, c.oid
+            FROM pg_type t JOIN pg_attribute ON atttypid = t.oid JOIN pg_class c ON c.oid = attrelid
+            WHERE typtype = 'd' AND (typnotnull OR typdefault IS NOT NULL OR t.oid IN (SELECT contypid FROM pg_constraint))
+          UNION ALL SELECT 'DEFERRAL OF FOREIGN KEY', conname, relnamespace, relname, c.oid
+            FROM pg_constraint JOIN pg_class c ON c.oid = conrelid WHERE contype = 'f' AND condeferrable
+          UNION ALL SELECT 'NULLS NOT DISTINCT OF INDEX', x.relname, c.relnamespace, c.relname, c.oid
+            FROM pg_index i JOIN pg_class x ON x.oid = indexrelid JOIN pg_class c ON c.oid = indrelid WHERE to_jsonb(i) ->> 'indnullsnotdistinct' = 'true'
+          UNION ALL SELECT 'INCREMENT OF THE SEQUENCE OF', relname, relnamespace, relname, c.oid
+            FROM pg_sequence JOIN pg_depend ON objid = seqrelid JOIN pg_class c ON c.oid = refobjid WHERE seqincrement <> 1
         ) o(kind, name, namespace, owner, oid) JOIN pg_namespace n ON n.oid = o.namespace
         WHERE o.oid >= 16384 AND n.nspname !~ '^(pg_|millrace_copy$)'
           AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype IN ('e', 'a', 'i')) ORDER BY 1, 2

@@ -77,7 +77,7 @@ public record SchemaComparison(Source source, Target target, Rules rules, Progre
         }
         history.omissions().forEach((object, omission) -> {
             // The catalogs do not differ in these.
-            if (object.matches("(?s)(account|setting|database name in) .*")) {
+            if (object.matches("(?s)(account|setting|time zone of|called function|database name in) .*")) {
                 report.omitted(object, omission);
             }
         });
@@ -180,15 +180,18 @@ public record SchemaComparison(Source source, Target target, Rules rules, Progre
             new Visibility(source.sql()).describe("source").forEach(report::notCompared);
         }
         if (!sides.mysqlFamily()) {
-            report.notCompared("collations, the expressions of checks and defaults, the order of columns, comments,"
-                    + " storage options, partitioning, privileges, and other objects that only the target has");
+            report.notCompared(
+                    "collations, the expressions of checks and defaults, the order of columns, comments,"
+                            + " storage options, partitioning, privileges, server settings, and other objects that only the target has");
             return;
         }
         new Visibility(target.sql()).describe("target").forEach(report::notCompared);
-        report.notCompared("accounts, privileges on several databases or of the copy's users, tablespaces, periods,"
-                + " and the order and parsers of indexes");
+        report.notCompared(
+                "accounts, most server settings, privileges on several databases or of the copy's users, tablespaces, periods,"
+                        + " and the order and parsers of indexes");
         if (!sides.sameVersion()) {
-            report.notCompared("binary defaults, and the functions and the structure of expressions in tables");
+            report.notCompared("binary defaults, whether routines and triggers run on the target's version, and the "
+                    + (sides.sameKind() ? "" : "functions and the ") + "structure of expressions in tables");
         }
     }
 }

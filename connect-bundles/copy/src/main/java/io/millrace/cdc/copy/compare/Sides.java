@@ -28,8 +28,8 @@ record Sides(
                 target,
                 rules,
                 targetNames,
-                new Spelling(source, source, exact),
-                new Spelling(target, source, exact));
+                new Spelling(source, source, exact, source.engine == target.engine),
+                new Spelling(target, source, exact, source.engine == target.engine));
     }
 
     boolean mysqlFamily() {

@@ -13,13 +13,19 @@ final class Spelling {
     private static final Pattern OPERAND = Pattern.compile("`(?:[^`]++|``)*+`|'(?:[^'\\\\]++|\\\\.|'')*+'"
             + "|\\b\\d++(?:\\.\\d++)?\\b|[<=>]++|[-+*]|VIRTUAL$|STORED$|NOT ENFORCED");
 
+    /** Versions of one kind of server also agree on these. */
+    private static final Pattern OPERAND_OR_FUNCTION =
+            Pattern.compile(OPERAND + "|\\b(?:and|or)\\b|\\b(?!not\\()\\w++\\(");
+
+    private final Pattern kept;
     private final Pattern qualifier;
     private final Set<String> objects = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final boolean exact;
     private final Engine engine;
 
     /** @param exact whether both servers print expressions alike */
-    Spelling(Inventory own, Inventory source, boolean exact) {
+    Spelling(Inventory own, Inventory source, boolean exact, boolean sameKind) {
+        this.kept = sameKind ? OPERAND_OR_FUNCTION : OPERAND;
         // Names, strings and comments are matched only to skip them.
         this.qualifier = Pattern.compile(
                 "(?<![\\w$.@`\"])[`\"]?" + Pattern.quote(own.database.replace("`", "``"))
@@ -55,7 +61,7 @@ final class Spelling {
                 .replaceAll("\\btrue\\b", "1")
                 .replaceAll("\\bfalse\\b", "0")
                 .replaceAll("\\b0 (<>|=) | (<>|=) 0\\b(?!\\.)", " ");
-        return OPERAND.matcher(plain)
+        return kept.matcher(plain)
                 .results()
                 .map(MatchResult::group)
                 .filter(token -> !token.matches("=|<>"))

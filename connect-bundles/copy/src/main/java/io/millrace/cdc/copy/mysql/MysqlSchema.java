@@ -60,7 +60,7 @@ public final class MysqlSchema implements SchemaCopy {
 
     @Override
     public Findings check(List<TablePlan> plans) throws SQLException {
-        design(plans, false);
+        compareServers(plans, design(plans, false));
         return new Findings(List.of(), warnings());
     }
 
@@ -103,7 +103,8 @@ public final class MysqlSchema implements SchemaCopy {
             sync.apply(
                     wanted.stream().filter(object -> !object.acts()).toList(), repair, sameKind && repair, omissions);
         }
-        dryRunCutover(plans, wanted, dryRun);
+        List<StoredObject> acting = dryRunCutover(plans, wanted, dryRun);
+        compareServers(plans, acting);
         SchemaState saved = saveOmissions();
         for (Entry entry : saved.entries()) {
             if (!omissions.containsKey(entry.object())) {
@@ -112,6 +113,14 @@ public final class MysqlSchema implements SchemaCopy {
         }
         target.commit();
         return warnings();
+    }
+
+    private void compareServers(List<TablePlan> plans, List<StoredObject> objects) throws SQLException {
+        if (fromMysql) {
+            ServerDifferences differences = new ServerDifferences(source, target);
+            omissions.putAll(differences.ofSettings(plans));
+            omissions.putAll(differences.ofFunctions(objects));
+        }
     }
 
     private SchemaState saveOmissions() throws SQLException {
@@ -201,8 +210,11 @@ public final class MysqlSchema implements SchemaCopy {
         }
     }
 
-    private void dryRunCutover(List<TablePlan> plans, List<StoredObject> wanted, DryRun dryRun) throws SQLException {
-        for (StoredObject object : acting(plans, wanted, dryRun)) {
+    /** Returns the triggers and events that the cutover would create. */
+    private List<StoredObject> dryRunCutover(List<TablePlan> plans, List<StoredObject> wanted, DryRun dryRun)
+            throws SQLException {
+        List<StoredObject> acting = acting(plans, wanted, dryRun);
+        for (StoredObject object : acting) {
             omit(object.label(), dryRun.refusal(object));
         }
         for (TablePlan plan : plans) {
@@ -214,6 +226,7 @@ public final class MysqlSchema implements SchemaCopy {
                 && !target.sql().text(scheduler).equals("ON")) {
             omit("setting event_scheduler", Optional.of("no event runs until you turn it on in the target"));
         }
+        return acting;
     }
 
     /** Returns the triggers and events to create at the cutover. The user's version may be a port to this server. */

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /** Adds the steps that give columns their defaults, numbering and other attributes to a {@link TableDesign}. */
 final class ColumnAttributes {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
-    private static final Pattern TEXT = Pattern.compile("('[^'\\\\]*+(?:''[^'\\\\]*+)*+')(::[a-z ]+)?");
+    private static final Pattern TEXT = Pattern.compile("('[^'\\\\]*+(?:''[^'\\\\]*+)*+')(::[\\w.\" ]+)?");
     private static final Pattern NOW = Pattern.compile("(?i)now\\(\\)|current_timestamp(\\(\\d?\\))?");
 
     private final Planner planner;
@@ -173,7 +173,7 @@ final class ColumnAttributes {
                 : "AUTO_INCREMENT".equals(column.automatic());
     }
 
-    /** The information schema loses bytes and characters of a constant that the column's definition has. */
+    /** The information schema loses bytes, characters and the time zone of a constant that the column's definition has. */
     private String exactDefault(SourceTable.Column column) {
         String value = column.defaultValue();
         List<String> tokens = MysqlText.tokens(
@@ -187,7 +187,9 @@ final class ColumnAttributes {
                     .literal(new String(HexFormat.of().parseHex(printed.substring(2)), StandardCharsets.UTF_8));
         }
         return (printed.startsWith("0x") && column.collation() == null)
-                        || (printed.startsWith("'") && value.matches("(?s)0x.*|.*\\?.*"))
+                        || (printed.startsWith("'")
+                                && (value.matches("(?s)0x.*|.*\\?.*")
+                                        || column.baseType().equals("timestamp")))
                 ? printed
                 : value;
     }

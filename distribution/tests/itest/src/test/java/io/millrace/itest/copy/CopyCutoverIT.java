@@ -188,6 +188,37 @@ class CopyCutoverIT extends CopyFixture {
         assertThat(target.rows("SHOW EVENTS")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mariadb"})
+    void aCopyBackIsRefusedUntilTheCutover(String kind) throws Exception {
+        startCopy(kind, true);
+        assertThat(copy("create", "back", target.url(), source.url(), "--replace")
+                        .output())
+                .contains("was not created", "another copy still fills it");
+        assertThat(copy("create", "onward", target.url(), database(kind).url(), "--check")
+                        .exitCode())
+                .isZero();
+
+        assertCleanCutover();
+        assertThat(copy("create", "back", target.url(), source.url(), "--replace")
+                        .exitCode())
+                .isZero();
+        target.run("UPDATE t SET v = 5");
+        await(() -> source.rows("SELECT v FROM t"), List.of("5"));
+    }
+
+    @Test
+    void aTargetThatIsRestoredGetsItsChangesAgain() throws Exception {
+        startCopy("postgresql", true);
+        target.run("CREATE TABLE backup AS SELECT state, progress FROM millrace_copy.copies, millrace_copy.tables");
+        source.run("UPDATE t SET v = 5");
+        awaitRows("SELECT v FROM t", "5");
+
+        target.run(
+                "UPDATE millrace_copy.copies SET state = b.state FROM backup b; UPDATE millrace_copy.tables SET progress = b.progress FROM backup b; UPDATE t SET v = 1");
+        awaitRows("SELECT v FROM t", "5");
+    }
+
     private void startCopy(String kind, boolean mayLock) throws Exception {
         databases(kind, kind);
         source.run(TABLE, "INSERT INTO t VALUES (1, 1, 1)");

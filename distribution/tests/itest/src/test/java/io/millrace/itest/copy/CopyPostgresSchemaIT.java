@@ -125,6 +125,32 @@ class CopyPostgresSchemaIT extends CopyFixture {
     }
 
     @Test
+    void swappedTablesKeepTheNamesOfTheirSequences() throws Exception {
+        source.run(
+                "CREATE TABLE a (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY); CREATE TABLE b (LIKE a INCLUDING ALL)");
+        create();
+        assertReady();
+        source.run("ALTER TABLE a RENAME TO c; ALTER TABLE b RENAME TO a; ALTER TABLE c RENAME TO b");
+        assertCompleteCutover();
+    }
+
+    @Test
+    void aCheckMayReadAnotherTableAndALostTableIsAProblem() throws Exception {
+        source.run("""
+            CREATE TABLE limits (highest int PRIMARY KEY); INSERT INTO limits VALUES (5);
+            CREATE FUNCTION fits(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 <= highest FROM limits';
+            CREATE TABLE a (id int PRIMARY KEY CHECK (fits(id))); INSERT INTO a VALUES (1)
+            """);
+        create();
+        assertReady();
+        target.run("DROP TABLE a");
+        run("verify");
+        awaitStatus("the target has lost its table public.a");
+        run("repair");
+        assertReady();
+    }
+
+    @Test
     void aRoutineNeverGetsTheRightsOfTheCopysUser() throws Exception {
         String user = ordinaryUser();
         source.run(SHOP, "CREATE FUNCTION who() RETURNS name SECURITY DEFINER LANGUAGE sql AS 'SELECT current_user'");
@@ -149,6 +175,9 @@ class CopyPostgresSchemaIT extends CopyFixture {
             """);
         target.run("CREATE TABLE orders (own int PRIMARY KEY)");
         create("tables", "public.*", "rename", "orders=shop.sales", "mask.columns", "customers.mail=redact");
+        awaitState("streaming");
+        assertThat(run("verify").get("warnings").toString()).contains("view public.notes", "renamed");
+        target.run("CREATE VIEW notes AS SELECT note FROM shop.sales");
         assertThat(assertReady().get("not_compared").toString())
                 .contains(
                         "view public.mails",
@@ -157,7 +186,7 @@ class CopyPostgresSchemaIT extends CopyFixture {
                         "other.unused()",
                         "table public.orders:");
         assertThat(run("cutover").get("warnings")).isEmpty();
-        assertThat(target.rows(VIEWS)).containsExactly("versions");
+        assertThat(target.rows(VIEWS)).containsExactly("notes", "versions");
         assertThat(target.rows("INSERT INTO items DEFAULT VALUES RETURNING id, nextval('free')"))
                 .containsExactly("2|8");
         assertThat(target.rows(

@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The properties of a PostgreSQL database that change an application's results, and that a schema dump lacks. */
@@ -19,7 +20,8 @@ public record DatabaseSettings(Sql sql) {
     private static final String SETTINGS = """
         SELECT lower(option_name) || coalesce(' of role ' || nullif(setrole, 0)::regrole, ''), option_value
         FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase, pg_options_to_table(setconfig)
-        WHERE (datname = current_database() OR setdatabase = 0 AND setrole = 0) AND option_name ~* ('^(' || ? || ')$') ORDER BY setdatabase
+        WHERE (datname = current_database() OR setdatabase = 0 AND (setrole = 0 OR pg_get_userbyid(setrole) = ANY (?::name[])))
+          AND option_name ~* ('^(' || ? || ')$') ORDER BY setdatabase
         """;
 
     /** The columns for other providers than libc differ between versions. The encoding does not change the order. */
@@ -49,9 +51,10 @@ public record DatabaseSettings(Sql sql) {
         return zone == null ? sql.text("SHOW log_timezone") : zone;
     }
 
-    Map<String, String> settings() throws SQLException {
+    /** @param roles those whose settings for all databases count too */
+    Map<String, String> settings(String... roles) throws SQLException {
         Map<String, String> settings = new TreeMap<>();
-        sql.each(SETTINGS, row -> settings.put(row.getString(1), row.getString(2)), CHANGES_RESULTS);
+        sql.each(SETTINGS, row -> settings.put(row.getString(1), row.getString(2)), roles, CHANGES_RESULTS);
         return settings;
     }
 
@@ -73,14 +76,14 @@ public record DatabaseSettings(Sql sql) {
                     "in the target, run ALTER DATABASE " + target.name() + " SET timezone = "
                             + Engine.POSTGRESQL.literal(zone)));
         }
-        Map<String, String> present = target.settings();
-        settings().forEach((name, value) -> {
+        String[] roles = rolesSharedWith(target);
+        Map<String, String> present = target.settings(roles);
+        settings(roles).forEach((name, value) -> {
             if (!name.equals(TIME_ZONE) && !value.equals(present.get(name))) {
                 // The value may be a secret.
-                missing.add(
-                        notCopied(
-                                "the database's setting " + name,
-                                "give it the source's value with ALTER DATABASE or ALTER ROLE ... IN DATABASE; psql's \\drds lists it"));
+                missing.add(notCopied(
+                        "the setting " + name,
+                        "give it the source's value with ALTER DATABASE or ALTER ROLE; psql's \\drds lists it"));
             }
         });
         return missing;
@@ -106,6 +109,13 @@ public record DatabaseSettings(Sql sql) {
                 .toList();
     }
 
+    String[] rolesSharedWith(DatabaseSettings other) throws SQLException {
+        String query = "SELECT rolname FROM pg_roles WHERE oid >= 16384";
+        return sql.texts(query).stream()
+                .filter(Set.copyOf(other.sql.texts(query))::contains)
+                .toArray(String[]::new);
+    }
+
     private String name() throws SQLException {
         return sql.text("SELECT quote_ident(current_database())");
     }
@@ -119,7 +129,7 @@ public record DatabaseSettings(Sql sql) {
                 .orElse(zone);
     }
 
-    private static Difference notCopied(String object, String fix) {
+    static Difference notCopied(String object, String fix) {
         return new Difference(Difference.Kind.NOT_COPIED, object, fix, null);
     }
 }

@@ -39,7 +39,9 @@ final class FailedSteps {
                         .anyMatch(warning -> warning.startsWith(step.description() + " is not copied: "));
                 if (failed && !attempt.equals(entries.get(attempt.object()))) {
                     // After another failure, the table's warning still applies.
-                    session.attempt(step.description() + " of " + table, () -> session.sql.execute(step.sql()));
+                    session.attempt(
+                            step.description() + " of " + table,
+                            () -> session.sql.execute("SET LOCAL search_path TO DEFAULT; " + step.sql()));
                     store.put(attempt);
                 }
             }

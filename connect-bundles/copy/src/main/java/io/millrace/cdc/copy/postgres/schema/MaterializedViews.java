@@ -58,6 +58,10 @@ final class MaterializedViews {
             String refresh = USUAL_SETTINGS + "REFRESH " + view.reference() + (state == null ? " WITH NO DATA" : "");
             if (!entry.equals(entries.remove(entry.object())) || repair) {
                 String refusal = session.attempt(entry.object(), () -> session.sql.execute(refresh));
+                if (refusal != null && refusal.endsWith("does not exist")) {
+                    refusal +=
+                            "; if a function of the view uses that name, give it a path with ALTER FUNCTION ... SET search_path";
+                }
                 store.put(refusal == null ? entry : entry.with(State.REFUSED, refusal));
             } else if (session.mode == DdlSession.Mode.CUTOVER) {
                 refreshIfQuick(

@@ -31,6 +31,8 @@ public final class PostgresSchema implements SchemaCopy {
             ExtensionRows.SECTION,
             MaterializedViews.SECTION);
     private static final int MAX_NAMES = 5;
+    private static final String UNVALIDATED_DOMAINS =
+            "SELECT contypid::regtype FROM pg_constraint WHERE contypid <> 0 AND NOT convalidated";
     private static final String FIRING = """
         SELECT nspname, relname, kind || name, state FROM (SELECT tgrelid, 'trigger ', tgname, tgenabled FROM pg_trigger WHERE NOT tgisinternal OR tgconstraint = 0
           UNION ALL SELECT ev_class, 'rule ', rulename, ev_enabled FROM pg_rewrite WHERE ev_type <> '1') t(relation, kind, name, state)
@@ -85,18 +87,23 @@ public final class PostgresSchema implements SchemaCopy {
         }
         List<String> warnings = new ArrayList<>(notCopied(omitted, Integer.MAX_VALUE));
         Roles roles = new Roles(target.sql());
-        Property.read(source, wanted, wanted, new String[wanted.size()]).stream()
-                .filter(property -> !"pg_database_owner".equals(property.role()))
-                .map(roles::obstacle)
-                .filter(Objects::nonNull)
-                .distinct()
-                .forEach(obstacle -> warnings.add("not copied: owners and privileges: " + obstacle));
-        SchemaComparison.unsupported(source, target.sql(), rules)
-                .forEach(difference -> warnings.add(difference.describe()));
+        for (Property property : Property.read(source, wanted, wanted, new String[wanted.size()])) {
+            if (!"pg_database_owner".equals(property.role())
+                    && roles.obstacle(property) != null
+                    && !Roles.isStockOwner(source, property)) {
+                warnings.add("not copied: owners and privileges: " + roles.obstacle(property));
+            }
+        }
+        source.each(
+                UNVALIDATED_DOMAINS,
+                row -> warnings.add(
+                        "domain " + row.getString(1)
+                                + " has a NOT VALID check, and the target rejects the rows that violate it; correct them, or drop the check until the cutover"));
+        UncopiedObjects.find(source, target.sql(), rules).forEach(difference -> warnings.add(difference.describe()));
         warnings.addAll(SequenceValues.obstacles(source, "source", wanted, "SELECT"));
         warnings.addAll(foreignKeys.check(plans));
         target.commit();
-        return new Findings(List.of(), warnings);
+        return new Findings(List.of(), warnings.stream().distinct().toList());
     }
 
     @Override
@@ -132,8 +139,7 @@ public final class PostgresSchema implements SchemaCopy {
         for (String section : SECTIONS) {
             warnings.addAll(section.equals(ForeignKeys.SECTION) ? List.of() : notCopied(section, _ -> true));
         }
-        SchemaComparison.unsupported(source, target.sql(), rules)
-                .forEach(difference -> warnings.add(difference.describe()));
+        UncopiedObjects.find(source, target.sql(), rules).forEach(difference -> warnings.add(difference.describe()));
         warnings.addAll(firingTriggers(session, plans));
         target.commit();
         return warnings;
@@ -152,6 +158,9 @@ public final class PostgresSchema implements SchemaCopy {
         List<String> warnings =
                 new ArrayList<>(cutover ? foreignKeys.complete(plans) : foreignKeys.follow(plans, repair));
         Map<CatalogObject, CatalogObject> counterparts = objects.counterparts();
+        if (PropertyCopy.freeSequenceNames(session, counterparts, schema)) {
+            counterparts = objects.counterparts();
+        }
         new PropertyCopy(session, copyId, schema, counterparts).follow(repair);
         SequenceValues sequences = new SequenceValues(session, copyId, source);
         sequences.follow(counterparts, repair || cutover);

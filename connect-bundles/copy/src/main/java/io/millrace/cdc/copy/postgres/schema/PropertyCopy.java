@@ -7,6 +7,7 @@ import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,37 @@ final class PropertyCopy {
                 .map(table -> table == null ? null : table.identity())
                 .toArray(String[]::new);
         this.roles = new Roles(sql);
+    }
+
+    /**
+     * Gives temporary names to the sequences of identity columns that have each other's, as after a swap of tables.
+     *
+     * @return whether there were any, so that the counterparts must be read again
+     */
+    static boolean freeSequenceNames(
+            DdlSession session, Map<CatalogObject, CatalogObject> counterparts, SourceSchema source)
+            throws SQLException {
+        Map<String, CatalogObject> misnamed = new HashMap<>();
+        counterparts.forEach((original, copy) -> {
+            if (original.is("sequence")
+                    && original.implicit()
+                    && !original.identity().equals(copy.identity())
+                    && !source.names()
+                            .isRenamed(source.inventory().tableOf(original).qualified())) {
+                misnamed.put(original.identity(), copy);
+            }
+        });
+        boolean renamed = false;
+        for (CatalogObject copy : misnamed.values()) {
+            if (misnamed.containsKey(copy.identity())) {
+                renamed |= session.attempt(
+                                copy.name(),
+                                () -> session.sql.execute(
+                                        "ALTER " + copy.reference() + " RENAME TO millrace_renamed_" + copy.oid()))
+                        == null;
+            }
+        }
+        return renamed;
     }
 
     void follow(boolean repair) throws SQLException {
@@ -110,6 +142,9 @@ final class PropertyCopy {
             return entry.with(State.AT_CUTOVER, null);
         }
         refusal = refusal != null ? refusal : session.attempt(entry.object(), () -> sql.execute(property.set()));
+        if (refusal != null && Roles.isStockOwner(source.sql(), property)) {
+            return entry.with(State.LEFT_OUT, null);
+        }
         if (refusal != null
                 && property.name().equals("owner")
                 && roles.isSuperuser()

@@ -31,6 +31,11 @@ final class Roles {
         return sql.text("SELECT 1 FROM pg_roles WHERE rolname = ? AND rolsuper", role) != null;
     }
 
+    /** Before PostgreSQL 15, initdb gave the schema public to the superuser, which no application relies on. */
+    static boolean isStockOwner(Sql source, Property property) throws SQLException {
+        return property.set().startsWith("ALTER SCHEMA \"public\" OWNER TO ") && isSuperuser(source, property.role());
+    }
+
     /** Returns why the property cannot be set, with the fix; null if its role is no obstacle. */
     String obstacle(Property property) {
         if (property.role() == null) {

@@ -51,34 +51,6 @@ final class SchemaComparison {
         this.found = CatalogFacts.read(target, TargetNames.UNCHANGED, sameVersion);
     }
 
-    /** Reports what no copy carries, unless the user has put it into the target. */
-    static List<Difference> unsupported(Sql source, Sql target, Rules rules) throws SQLException {
-        DatabaseSettings settings = new DatabaseSettings(source);
-        List<Difference> missing = settings.missingIn(new DatabaseSettings(target));
-        if (rules.tables().isEmpty()) {
-            missing.addAll(settings.privilegesMissingIn(new DatabaseSettings(target)));
-        }
-        String largeObjects = "SELECT count(*) || ':' || sum(oid::bigint) FROM pg_largeobject_metadata";
-        String ids = source.text(largeObjects);
-        if (ids != null && !ids.equals(target.text(largeObjects))) {
-            missing.add(new Difference(
-                    Difference.Kind.NOT_COPIED,
-                    "the data of large objects",
-                    "copy it with pg_dump --data-only --blobs --exclude-schema='*' when the writers have stopped",
-                    null));
-        }
-        String mappings =
-                "SELECT 'user mapping for ' || usename || ' on server ' || srvname FROM pg_user_mappings ORDER BY 1";
-        List<String> present = target.list(mappings, row -> row.getString(1));
-        for (String mapping : source.list(mappings, row -> row.getString(1))) {
-            if (rules.tables().isEmpty() && !present.contains(mapping)) {
-                missing.add(new Difference(
-                        Difference.Kind.NOT_COPIED, mapping, "it may hold a password; create it in the target", null));
-            }
-        }
-        return missing;
-    }
-
     /** Returns the objects, other than those of the plans, that the target lacks or defines differently. */
     Set<String> unequalObjects() throws SQLException {
         Set<String> unequal = new HashSet<>();
@@ -115,8 +87,14 @@ final class SchemaComparison {
                 skipped.put(fact.name(), fact.parent() == null ? "only the target has it" : null);
             }
         }
-        List<Difference> differences = unsupported(source, target, rules);
+        List<Difference> differences = UncopiedObjects.find(source, target, rules);
         Map<String, String> refused = new TreeMap<>();
+        skipped.forEach((object, reason) -> {
+            if (reason != null && reason.endsWith(Scope.RENAMED) && !found.containsKey(object)) {
+                refused.put(object, reason + "; create your own version in the target");
+            }
+        });
+        skipped.keySet().removeAll(refused.keySet());
         Map<String, String> waiting = new TreeMap<>();
         for (Difference difference : differences(ignored, entries)) {
             Entry entry = entries.get(difference.object());
@@ -168,6 +146,9 @@ final class SchemaComparison {
 
     private List<String> notCompared(Map<String, String> skipped) throws SQLException {
         List<String> sentences = new ArrayList<>(List.of(NEVER_COMPARED));
+        if (DdlSession.majorVersion(source) != DdlSession.majorVersion(target)) {
+            sentences.add("whether the bodies of routines run on the target's version");
+        }
         if (has("contents")) {
             sentences.add("the rows of materialized views, which the target computes itself");
         }

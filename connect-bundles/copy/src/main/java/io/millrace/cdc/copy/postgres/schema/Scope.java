@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * target, because it uses something that is renamed, masked or not copied.
  */
 final class Scope {
+    /** Ends the reason for an omission that the user has not asked for. */
+    static final String RENAMED = ", which is renamed";
 
     private static final String NOT_SELECTED = "the copy's settings do not select it";
 
@@ -162,8 +164,7 @@ final class Scope {
     }
 
     private String usesMissing(CatalogObject table) {
-        return "it refers to the table " + table.qualified() + ", which is "
-                + (isSelected(table) ? "renamed" : "not copied");
+        return "it refers to the table " + table.qualified() + (isSelected(table) ? RENAMED : ", which is not copied");
     }
 
     private String missingTableInBody(CatalogObject object) {
