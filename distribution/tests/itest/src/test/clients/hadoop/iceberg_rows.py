@@ -20,7 +20,8 @@ files = FsspecFileIO({}).get_fs(urlparse(url).scheme)
 def read():
     try:
         version = int(files.cat_file(f"{url}/metadata/version-hint.text"))
-    except FileNotFoundError:
+    except (FileNotFoundError, ValueError):
+        # A commit replaces the hint. If that happens during the read, fsspec returns the start of WebHDFS's error.
         return []
     metadata = f"{url}/metadata/v{version}.metadata.json"
     table = StaticTable.from_metadata(metadata, {"py-io-impl": "pyiceberg.io.fsspec.FsspecFileIO"})
