@@ -39,7 +39,7 @@ public final class SchemaFacts {
         }
         for (Fact found : target.facts.values()) {
             if (!facts.containsKey(found.object()) && !target.hasParentMissingFrom(this, found)) {
-                differences.add(difference(Difference.Kind.EXTRA, found, "only the target has it"));
+                differences.add(difference(Difference.Kind.EXTRA, found, null));
             }
         }
         return differences;

@@ -1,6 +1,7 @@
 package io.millrace.cdc.copy.postgres;
 
 import io.millrace.cdc.copy.plan.Dependency;
+import io.millrace.cdc.copy.postgres.schema.Keywords;
 import io.millrace.cdc.copy.postgres.schema.TypeChange;
 import io.millrace.database.sql.Sql;
 import java.sql.SQLException;
@@ -25,7 +26,7 @@ final class PostgresDependencies {
                 case EXTENSION -> null;
             };
             if (lookup == null || sql.text("SELECT " + lookup + "(?)", dependency.name()) == null) {
-                sql.execute(dependency.create());
+                sql.execute(Keywords.quote(dependency.create()));
             } else if (dependency.kind() == Dependency.Kind.ENUM) {
                 TypeChange.addLabels(sql, dependency.name(), dependency.labels());
             } else if (dependency.kind() == Dependency.Kind.TYPE
@@ -41,7 +42,7 @@ final class PostgresDependencies {
         List<Dependency> present =
                 new PostgresTypes(sql).dependencies(Long.parseLong(sql.text("SELECT to_regtype(?)::oid", type.name())));
         sql.execute("SET LOCAL search_path TO DEFAULT");
-        if (!present.contains(type)) {
+        if (present.stream().noneMatch(found -> Keywords.areEqual(found.create(), type.create()))) {
             throw new SQLException(
                     "the target's type " + type.name() + " differs from the source's; change it to match "
                             + type.create(),

@@ -7,6 +7,10 @@ public final class Keywords {
     /** The words that were reserved after PostgreSQL 13. The server prints keywords in upper case. */
     private static final Pattern NEWLY_RESERVED = Pattern.compile("'[^']*'|\"[^\"]*\"|\\b(system_user)\\b");
 
+    /** Later versions also quote these names, although they read them without quotes. */
+    private static final Pattern NEWLY_QUOTED =
+            Pattern.compile("('[^']*')|\"(json|json_[a-z]+|merge_action)\"|(\"[^\"]*\")");
+
     private Keywords() {}
 
     /** @param definition may be null */
@@ -14,5 +18,14 @@ public final class Keywords {
         return definition == null
                 ? null
                 : NEWLY_RESERVED.matcher(definition).replaceAll(found -> found.group(1) == null ? "$0" : "\"$1\"");
+    }
+
+    /** Whether two versions have printed the same definition. */
+    public static boolean areEqual(String first, String second) {
+        return first.equals(second) || comparable(first).equals(comparable(second));
+    }
+
+    private static String comparable(String definition) {
+        return NEWLY_QUOTED.matcher(quote(definition)).replaceAll("$1$2$3");
     }
 }

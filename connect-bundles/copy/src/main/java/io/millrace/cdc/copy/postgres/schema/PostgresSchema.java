@@ -102,6 +102,10 @@ public final class PostgresSchema implements SchemaCopy {
         UncopiedObjects.find(source, target.sql(), rules).forEach(difference -> warnings.add(difference.describe()));
         warnings.addAll(SequenceValues.obstacles(source, "source", wanted, "SELECT"));
         warnings.addAll(foreignKeys.check(plans));
+        if (target.sql().isTrue("SELECT true FROM pg_default_acl WHERE pg_get_userbyid(defaclrole) = current_user")) {
+            warnings.add(
+                    "the target's default privileges apply to the copied objects; verify reports those that the source lacks, and verify --repair revokes them");
+        }
         target.commit();
         return new Findings(List.of(), warnings.stream().distinct().toList());
     }

@@ -214,7 +214,7 @@ final class SchemaComparison {
 
     private boolean isEqual(Fact fact, Fact counterpart) throws SQLException {
         return counterpart != null
-                && (fact.definition().equals(counterpart.definition())
+                && (Keywords.areEqual(fact.definition(), counterpart.definition())
                         || (fact.text() != null
                                 && counterpart.text() != null
                                 && fact.value().equals(counterpart.value())

@@ -12,4 +12,13 @@ class KeywordsTest {
 
         assertThat(Keywords.quote("(system_user <> '$1')" + others)).isEqualTo("(\"system_user\" <> '$1')" + others);
     }
+
+    @Test
+    void quotesAroundNewKeywordsAreNoDifferenceOutsideStrings() {
+        assertThat(Keywords.areEqual(
+                        "p(json text, system_user public.json_value)",
+                        "p(\"json\" text, \"system_user\" public.\"json_value\")"))
+                .isTrue();
+        assertThat(Keywords.areEqual("'json'", "'\"json\"'")).isFalse();
+    }
 }
