@@ -3,8 +3,11 @@ package io.millrace.cdc.copy;
 import io.millrace.database.plugin.Drivers;
 import io.millrace.database.sql.Sql;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -33,10 +36,14 @@ public final class CopyTask extends SourceTask {
         void disconnect();
     }
 
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final CountDownLatch stopping = new CountDownLatch(1);
     private final AtomicBoolean stopped = new AtomicBoolean();
     private RunningCopy copy;
     private String roleName;
     private volatile Role role;
+    private volatile long polls;
 
     @Override
     public void start(Map<String, String> properties) {
@@ -46,6 +53,24 @@ public final class CopyTask extends SourceTask {
                 roleName.equals(READER) ? context.offsetStorageReader().offset(LogReader.PARTITION) : null;
         copy = RunningCopy.acquire(config.name());
         role = roleName.equals(READER) ? new LogReader(config, copy, offset) : new TargetWriter(config, copy);
+        if (roleName.equals(READER)) {
+            Thread.ofVirtual().name("copy-idle-watch").start(this::disconnectWhilePaused);
+        }
+    }
+
+    /** A task is not told of a pause, and a server does not shut down while a silent client has its log open. */
+    private void disconnectWhilePaused() {
+        try {
+            for (long before = polls; !stopping.await(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS); before = polls) {
+                synchronized (this) {
+                    if (polls == before) {
+                        role.disconnect();
+                    }
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
@@ -55,6 +80,7 @@ public final class CopyTask extends SourceTask {
         }
         try {
             List<SourceRecord> records = role.poll();
+            polls++;
             copy.report(roleName, null);
             return records;
         } catch (SQLException | KafkaException e) {
@@ -78,6 +104,7 @@ public final class CopyTask extends SourceTask {
     @Override
     public void stop() {
         if (role != null && stopped.compareAndSet(false, true)) {
+            stopping.countDown();
             role.abort();
             synchronized (this) {
                 role.disconnect();

@@ -6,6 +6,7 @@ import io.millrace.itest.support.CopiedDatabase;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Suite;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +53,22 @@ class CopySourceIT extends CopyFixture {
         awaitStatus("virtual generated column twice");
         source.run("UPDATE t SET id = 3", "ALTER TABLE t REPLICA IDENTITY DEFAULT");
         awaitRows("SELECT twice FROM t", "6");
+    }
+
+    @Test
+    void aPausedCopyClosesItsReplicationConnection() throws Exception {
+        source.run(
+                "CREATE TABLE t (id int PRIMARY KEY)",
+                "ALTER DATABASE " + source.name() + " SET wal_sender_timeout = 0");
+        create();
+        awaitState("streaming");
+        node.send("PUT", "/connectors/" + source.name() + "/pause", null);
+        await(() -> source.rows("SELECT active FROM pg_replication_slots"), List.of("f"));
+
+        source.run("INSERT INTO t VALUES (1)");
+        node.send("PUT", "/connectors/" + source.name() + "/resume", null);
+        awaitRows("TABLE t", "1");
+        assertThat(status().findValuesAsText("snapshots")).containsOnly("0");
     }
 
     @Test

@@ -7,9 +7,9 @@ public final class Keywords {
     /** The words that were reserved after PostgreSQL 13. The server prints keywords in upper case. */
     private static final Pattern NEWLY_RESERVED = Pattern.compile("'[^']*'|\"[^\"]*\"|\\b(system_user)\\b");
 
-    /** Later versions also quote these names, although they read them without quotes. */
+    /** Later versions also quote these names, and print the mode IN of a procedure's parameters. */
     private static final Pattern NEWLY_QUOTED =
-            Pattern.compile("('[^']*')|\"(json|json_[a-z]+|merge_action)\"|(\"[^\"]*\")");
+            Pattern.compile("('[^']*')|\"(json|json_[a-z]+|merge_action)\"|(\"[^\"]*\")|(?<=\\(|, )IN ");
 
     private Keywords() {}
 

@@ -17,7 +17,7 @@ class KeywordsTest {
     void quotesAroundNewKeywordsAreNoDifferenceOutsideStrings() {
         assertThat(Keywords.areEqual(
                         "p(json text, system_user public.json_value)",
-                        "p(\"json\" text, \"system_user\" public.\"json_value\")"))
+                        "p(IN \"json\" text, \"system_user\" public.\"json_value\")"))
                 .isTrue();
         assertThat(Keywords.areEqual("'json'", "'\"json\"'")).isFalse();
     }
