@@ -31,8 +31,6 @@ public final class PostgresSchema implements SchemaCopy {
             ExtensionRows.SECTION,
             MaterializedViews.SECTION);
     private static final int MAX_NAMES = 5;
-    private static final String UNVALIDATED_DOMAINS =
-            "SELECT contypid::regtype FROM pg_constraint WHERE contypid <> 0 AND NOT convalidated";
     private static final String FIRING = """
         SELECT nspname, relname, kind || name, state FROM (SELECT tgrelid, 'trigger ', tgname, tgenabled FROM pg_trigger WHERE NOT tgisinternal OR tgconstraint = 0
           UNION ALL SELECT ev_class, 'rule ', rulename, ev_enabled FROM pg_rewrite WHERE ev_type <> '1') t(relation, kind, name, state)
@@ -94,11 +92,6 @@ public final class PostgresSchema implements SchemaCopy {
                 warnings.add("not copied: owners and privileges: " + roles.obstacle(property));
             }
         }
-        source.each(
-                UNVALIDATED_DOMAINS,
-                row -> warnings.add(
-                        "domain " + row.getString(1)
-                                + " has a NOT VALID check, and the target rejects the rows that violate it; correct them, or drop the check until the cutover"));
         UncopiedObjects.find(source, target.sql(), rules).forEach(difference -> warnings.add(difference.describe()));
         warnings.addAll(SequenceValues.obstacles(source, "source", wanted, "SELECT"));
         warnings.addAll(foreignKeys.check(plans));
