@@ -64,10 +64,12 @@ record TableColumns(Map<Integer, String> signatures, Map<Integer, Boolean> hasDe
                         .collect(Collectors.joining(" "));
     }
 
-    /** Whether the column changes since {@code before} changed existing rows. Dropping a column does not count. */
+    /** Whether the column changes since {@code before} changed existing rows. Dropping a column counts only if it is added again. */
     boolean changesRows(TableColumns before) {
         return signatures.entrySet().stream()
                 .anyMatch(column -> !column.getValue().equals(before.signatures.get(column.getKey()))
-                        && (before.signatures.containsKey(column.getKey()) || hasDefault.get(column.getKey())));
+                        && (before.signatures.containsKey(column.getKey())
+                                || before.signatures.containsValue(column.getValue())
+                                || hasDefault.get(column.getKey())));
     }
 }
