@@ -1,5 +1,7 @@
 package io.millrace.sql;
 
+import io.millrace.api.health.HealthCheck;
+import io.millrace.api.metrics.MeterSource;
 import io.millrace.sql.backend.SqlService;
 import io.millrace.sql.endpoint.SqlEndpoints;
 import io.millrace.streams.flow.FlowHost;
@@ -18,6 +20,8 @@ public final class Activator implements BundleActivator {
         service = new SqlService(context);
         endpoints = new SqlEndpoints(context, service);
         context.registerService(FlowHost.class, service, null);
+        context.registerService(HealthCheck.class, service, null);
+        context.registerService(MeterSource.class, service, null);
     }
 
     @Override

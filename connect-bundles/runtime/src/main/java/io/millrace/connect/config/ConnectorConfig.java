@@ -20,6 +20,8 @@ public final class ConnectorConfig {
     public static final String NAME = "name";
     public static final String CONNECTOR_CLASS = "connector.class";
     public static final String HIDE_PASSWORDS = "millrace.hide.passwords";
+    /** Names the object that a connector is a part of. Settings with this prefix belong to that object. */
+    public static final String OWNER = "millrace.owner";
     /** Ends the keys by which versions of classes are asked for (KIP-891). */
     public static final String PLUGIN_VERSION = "plugin.version";
     public static final String CONNECTOR_VERSION = "connector." + PLUGIN_VERSION;

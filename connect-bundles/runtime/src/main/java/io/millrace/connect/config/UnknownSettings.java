@@ -29,7 +29,8 @@ public final class UnknownSettings {
     public static List<Unknown> of(Collection<String> given, Collection<String> defined) {
         List<Unknown> unknown = new ArrayList<>();
         for (String name : new TreeSet<>(given)) {
-            if (!defined.contains(name) && !name.equals(ConnectorConfig.HIDE_PASSWORDS) && PASSED_ON.stream().noneMatch(name::startsWith)) {
+            if (!defined.contains(name) && !name.equals(ConnectorConfig.HIDE_PASSWORDS) && !name.startsWith(ConnectorConfig.OWNER)
+                    && PASSED_ON.stream().noneMatch(name::startsWith)) {
                 unknown.add(new Unknown(name, nearest(name, defined)));
             }
         }

@@ -34,7 +34,8 @@ final class ConnectorsRest {
         routes.on("GET", "/connectors", (call, _) -> Json.answer(200, list(call.query().get("expand"))));
         routes.taking("POST", "/connectors", (call, _) -> create(call));
         routes.on("GET", CONNECTOR, (_, path) -> Json.answer(200, statuses.info(path.getFirst())));
-        routes.on("DELETE", CONNECTOR, (_, path) -> {
+        routes.on("DELETE", CONNECTOR, (call, path) -> {
+            OwnedConnectors.requireDeletable(call, path.getFirst(), herder);
             herder.delete(path.getFirst());
             return HttpAnswer.empty(204);
         });

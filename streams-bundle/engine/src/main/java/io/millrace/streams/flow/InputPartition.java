@@ -66,6 +66,9 @@ public abstract class InputPartition {
         return "";
     }
 
+    /** Called on another thread if records were deleted before they were read. Reading resumes at {@code to} unless this throws. */
+    public void onRecordsLost(long from, long to) {}
+
     public final int waitingChunks() {
         return chunks.size();
     }

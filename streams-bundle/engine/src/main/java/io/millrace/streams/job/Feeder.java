@@ -90,6 +90,7 @@ final class Feeder {
             if (start <= position) {
                 throw e;
             }
+            input.onRecordsLost(position, start);
             LOG.warn("{}-{}: offset {} was deleted by retention before the job read it; resuming at offset {}",
                     input.topic(), input.partition(), position, start);
             put(new Chunk(Collections.emptyIterator(), start));

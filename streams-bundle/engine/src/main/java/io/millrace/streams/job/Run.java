@@ -10,6 +10,7 @@ import io.millrace.streams.flow.LocalInstance;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.StorePage;
 import io.millrace.streams.flow.StoreScan;
+import io.millrace.streams.flow.UnrecoverableException;
 import io.millrace.streams.heap.HeapGate;
 import io.millrace.streams.heap.HeapGuard;
 import java.time.Duration;
@@ -215,7 +216,8 @@ abstract class Run implements LocalInstance {
                     LOG.info("job {} stopped without a final commit, and will reprocess the uncommitted records at its next start: {}", spec.name(), message);
                     continue;
                 }
-                Optional<Duration> pause = outOfMemory || failure.get() instanceof UnfitStateException ? Optional.empty() : switch (recovery.apply(failure.get())) {
+                boolean permanent = outOfMemory || failure.get() instanceof UnfitStateException || failure.get() instanceof UnrecoverableException;
+                Optional<Duration> pause = permanent ? Optional.empty() : switch (recovery.apply(failure.get())) {
                     case BACK_OFF -> budget.failed(System.nanoTime());
                     case RETRY -> Optional.of(RETRY_PAUSE);
                     case STOP -> Optional.empty();

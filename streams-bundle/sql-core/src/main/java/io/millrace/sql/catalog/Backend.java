@@ -27,7 +27,7 @@ public interface Backend extends AutoCloseable {
      * @param columns the columns to return, in this order
      * @param bounds  conditions that all wanted rows meet; the cursor may return other rows, too
      */
-    Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation);
+    Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution);
 
     /** Returns the columns of the command's result without executing it; none if it returns no rows. */
     List<Column> describe(Command command);

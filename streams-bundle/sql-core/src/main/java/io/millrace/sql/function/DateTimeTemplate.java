@@ -98,18 +98,14 @@ final class DateTimeTemplate {
 
     /** Reads a timestamp that has exactly the template's form, with numeric fields of full width. */
     long parse(String text) {
+        if (items.stream().mapToInt(DateTimeTemplate::width).sum() != text.length()) {
+            throw mismatch(text);
+        }
         Map<String, Integer> fields = new HashMap<>();
         int at = 0;
         for (Item item : items) {
-            int width = switch (item.pattern) {
-                case null -> item.text.length();
-                case "MM", "DD", "HH24", "MI", "SS" -> 2;
-                case "MS" -> 3;
-                case "YYYY" -> 4;
-                case "US" -> 6;
-                default -> throw SqlException.unsupported("reading the template pattern " + item.text);
-            };
-            String part = text.substring(at, Math.min(text.length(), at + width));
+            int width = width(item);
+            String part = text.substring(at, at + width);
             boolean fits = item.pattern == null
                     ? part.equals(item.text) && part.chars().noneMatch(Character::isDigit)
                     : item.padded
@@ -120,8 +116,7 @@ final class DateTimeTemplate {
             }
             at += width;
         }
-        if (at < text.length()
-                || !fields.containsKey("YYYY")
+        if (!fields.containsKey("YYYY")
                 || Stream.of("YYYY", "MM", "DD").anyMatch(field -> fields.getOrDefault(field, 1) == 0)) {
             throw mismatch(text);
         }
@@ -137,6 +132,17 @@ final class DateTimeTemplate {
                 + ((hour * 60L + minute) * 60 + second) * DateTimes.SECOND
                 + fields.getOrDefault("MS", 0) * 1000L
                 + fields.getOrDefault("US", 0);
+    }
+
+    private static int width(Item item) {
+        return switch (item.pattern) {
+            case null -> item.text.length();
+            case "MM", "DD", "HH24", "MI", "SS" -> 2;
+            case "MS" -> 3;
+            case "YYYY" -> 4;
+            case "US" -> 6;
+            default -> throw SqlException.unsupported("reading the template pattern " + item.text);
+        };
     }
 
     private static SqlException mismatch(String text) {

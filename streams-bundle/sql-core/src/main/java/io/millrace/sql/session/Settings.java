@@ -26,6 +26,7 @@ public final class Settings {
                     new Setting("application_name", "", null, true),
                     new Setting("client_min_messages", "notice", null, false),
                     new Setting("default_transaction_read_only", "off", null, true),
+                    new Setting("skip_bad_rows", "off", null, false),
                     new Setting("statement_timeout", "0", null, false),
                     new Setting("TimeZone", "UTC", null, true),
                     new Setting("bytea_output", "hex", "", false),
@@ -90,7 +91,7 @@ public final class Settings {
         if (!valid) {
             throw SqlState.INVALID_PARAMETER_VALUE.error("invalid value for parameter \"" + setting.name + "\"");
         }
-        if (setting.name.equals("default_transaction_read_only")) {
+        if (setting.name.matches("default_transaction_read_only|skip_bad_rows")) {
             text = (Boolean) TextFormat.parse(SqlType.BOOL, text, zone) ? "on" : "off";
         }
         // Here alone, a bare number counts hours east of Greenwich.

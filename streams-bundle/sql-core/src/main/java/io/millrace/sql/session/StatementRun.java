@@ -219,8 +219,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
                 plan,
                 (scan, bounds) -> scan.relation().isSystem()
                         ? system().scan(scan)
-                        : session.backend.scan(
-                                find(scan.relation()).orElseThrow(), scan.columns(), bounds, cancellation),
+                        : session.backend.scan(find(scan.relation()).orElseThrow(), scan.columns(), bounds, this),
                 cancellation,
                 memory);
     }

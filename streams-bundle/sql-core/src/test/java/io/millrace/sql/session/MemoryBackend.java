@@ -2,7 +2,6 @@ package io.millrace.sql.session;
 
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.catalog.Caller;
-import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
@@ -75,14 +74,14 @@ public final class MemoryBackend implements Backend {
     }
 
     @Override
-    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation) {
+    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
         lastBounds = bounds;
         List<Object[]> all = rows.get(relation.name());
         if (all == null) {
             all = drain(QueryRun.start(
                     PlanJson.read(plans.get(relation.name())),
-                    (scan, inner) -> scan(relations.get(scan.relation()), scan.columns(), inner, cancellation),
-                    cancellation,
+                    (scan, inner) -> scan(relations.get(scan.relation()), scan.columns(), inner, execution),
+                    execution.cancellation(),
                     SqlLimits.DEFAULT.memory().account()));
         }
         int[] indexes = columns.stream().mapToInt(relation.columns()::indexOf).toArray();

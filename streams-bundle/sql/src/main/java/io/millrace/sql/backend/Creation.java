@@ -8,8 +8,6 @@ import io.millrace.sql.catalog.Result;
 import io.millrace.sql.catalog.TableDefinition;
 import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.DataflowPlanner;
-import io.millrace.sql.format.ColumnInference;
-import io.millrace.sql.format.RecordField;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.job.ViewJob;
@@ -21,13 +19,10 @@ import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.postgres.Database;
 import io.millrace.sql.postgres.SinkDatabase;
-import io.millrace.sql.postgres.SourceDatabase;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,8 +38,6 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     private static final int MAX_PARTITIONS = 256;
     private static final long COMMIT_MILLIS = 50;
     private static final long IDLE_TIMEOUT_MILLIS = 10_000;
-    private static final Map<String, String> MARKERS =
-            Map.of("cleanup.policy", "delete", "retention.ms", "3600000", "segment.ms", "3600000");
 
     private static String newId() {
         return UUID.randomUUID().toString().substring(0, 8);
@@ -104,110 +97,12 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     Result source(Command.CreateSource create) {
         if (isNeeded(create.name(), create.ifNotExists())) {
             Lifecycle.Parts parts = parts();
+            SourceCreation source = new SourceCreation(resources, permissions, relations, execution);
             List<CatalogEntry.Member> members =
-                    create.url() != null ? databaseSource(create, parts) : List.of(topicSource(create));
+                    create.url() != null ? source.databaseSource(create, parts) : List.of(source.topicSource(create));
             create(parts, newId(), create.name(), ObjectKind.SOURCE, create.text(), members, List.of());
         }
         return Result.done("CREATE SOURCE");
-    }
-
-    private List<CatalogEntry.Member> databaseSource(Command.CreateSource create, Lifecycle.Parts parts) {
-        permissions.requireConnectors();
-        Options options = Options.of(create.options(), "tables");
-        if (!create.definition().columns().isEmpty()
-                || create.definition().watermark() != null
-                || !create.name().equals(RelationName.of(create.name().name()))) {
-            throw SqlState.INVALID_OBJECT_DEFINITION.error(
-                    "a source from a database takes neither a schema nor columns; its name is the schema of its"
-                            + " tables");
-        }
-        String prefix = Topics.of(create.name());
-        List<SourceDatabase.Table> tables =
-                new SourceDatabase(Database.parse(create.url())).tables(options.list("tables"), execution::notice);
-        List<CatalogEntry.Member> members = new ArrayList<>();
-        for (SourceDatabase.Table table : tables) {
-            String topic = prefix + "." + Topics.escape(table.schema()) + "." + Topics.escape(table.name());
-            permissions.require(Permissions.Action.CREATE, topic);
-            permissions.require(Permissions.Action.WRITE, topic);
-            // One partition orders a TRUNCATE with the rows. Compaction would remove the large values that updates
-            // omit.
-            parts.topics.add(new Lifecycle.Topic(topic, 1, Topics.RETAINED));
-            TopicFormat format =
-                    new TopicFormat(topic, TopicFormat.Envelope.DEBEZIUM, table.key(), false, table.encodings(), null);
-            RelationName name =
-                    new RelationName(create.name().name(), new RelationName(table.schema(), table.name()).toString());
-            members.add(new CatalogEntry.Member(
-                    new Relation(
-                            name,
-                            Relation.Kind.SOURCE,
-                            Relations.withRecordFields(table.columns()),
-                            format.keyNames(),
-                            null),
-                    format));
-        }
-        parts.topics.add(new Lifecycle.Topic(SourceDatabase.markerTopic(prefix), 1, MARKERS));
-        parts.connector = SourceDatabase.connectorConfig(create.url(), prefix, tables);
-        return members;
-    }
-
-    private CatalogEntry.Member topicSource(Command.CreateSource create) {
-        Options options = Options.of(create.options(), "envelope");
-        permissions.require(Permissions.Action.READ, create.topic());
-        if (!create.topic().equals(create.name().toString())
-                && resources.topics.exists(create.name().toString())) {
-            throw SqlState.DUPLICATE_TABLE.error("topic \"" + create.name() + "\" already exists");
-        }
-        ColumnInference sample = relations.sample(create.topic());
-        TopicFormat detected = sample.format(create.topic());
-        TableDefinition definition = create.definition();
-        List<Column> columns = definition.columns().isEmpty() ? sample.columns() : definition.columns();
-        for (Column column : definition.columns()) {
-            if (column.defaultValue() != null || RecordField.named(column.name()) != null) {
-                throw SqlState.INVALID_TABLE_DEFINITION.error("column \"" + column.name()
-                        + "\" of a source can have neither a default nor the name of a hidden column");
-            }
-        }
-        List<String> keyNames = definition.primaryKey().isEmpty() ? detected.keyNames() : definition.primaryKey();
-        TopicFormat.Envelope envelope = options.has("envelope")
-                ? TopicFormat.Envelope.valueOf(
-                        options.choice("envelope", "none", "upsert", "debezium").toUpperCase(Locale.ROOT))
-                : detected.isAppendOnly() && !keyNames.isEmpty() ? TopicFormat.Envelope.UPSERT : detected.envelope();
-        List<Column> key = envelope == TopicFormat.Envelope.NONE ? List.of() : columnsNamed(columns, keyNames);
-        if (envelope == TopicFormat.Envelope.NONE
-                ? !definition.primaryKey().isEmpty()
-                : key.isEmpty() || key.size() < keyNames.size()) {
-            throw SqlState.INVALID_TABLE_DEFINITION.error(
-                    "a source needs a PRIMARY KEY with the envelope upsert or debezium, and cannot have one with none");
-        }
-        TopicFormat format = new TopicFormat(
-                create.topic(),
-                envelope,
-                key,
-                false,
-                detected.encodings(),
-                watermark(definition, envelope == TopicFormat.Envelope.NONE));
-        return new CatalogEntry.Member(
-                new Relation(
-                        create.name(),
-                        Relation.Kind.SOURCE,
-                        Relations.withRecordFields(columns),
-                        format.keyNames(),
-                        null),
-                format);
-    }
-
-    private static List<Column> columnsNamed(List<Column> columns, List<String> names) {
-        return names.stream()
-                .flatMap(name -> columns.stream().filter(column -> column.name().equals(name)))
-                .toList();
-    }
-
-    private static TableDefinition.Watermark watermark(TableDefinition definition, boolean appendOnly) {
-        if (definition.watermark() != null && !appendOnly) {
-            throw SqlState.INVALID_TABLE_DEFINITION.error(
-                    "a WATERMARK needs rows that never change: an APPEND ONLY table, or a source without a key");
-        }
-        return definition.watermark();
     }
 
     Result table(Command.CreateTable create) {
@@ -217,8 +112,8 @@ record Creation(Resources resources, Permissions permissions, Relations relation
             TopicFormat format = TopicFormat.own(
                     topic,
                     create.appendOnly(),
-                    columnsNamed(definition.columns(), definition.primaryKey()),
-                    watermark(definition, create.appendOnly()));
+                    SourceCreation.columnsNamed(definition.columns(), definition.primaryKey()),
+                    SourceCreation.watermark(definition, create.appendOnly()));
             Lifecycle.Parts parts = parts();
             parts.topics.add(new Lifecycle.Topic(
                     topic,
@@ -369,7 +264,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
         Dataflow planned = copy(create.from(), topic, true, 1);
         RowFormat format = target.fit(planned.output(), execution::notice);
         parts.topics.add(new Lifecycle.Topic(topic, 1, format.isKeyed() ? Topics.COMPACTED : Topics.RETAINED));
-        parts.preparation = () -> target.createTable(format);
+        parts.preparation = () -> parts.connector.put(Database.TABLE_OIDS, target.createTable(format));
         parts.connector = target.connectorConfig(format);
         return planned.withOutput(format);
     }

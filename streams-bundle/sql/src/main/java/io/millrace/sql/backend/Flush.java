@@ -67,16 +67,37 @@ record Flush(Resources resources, Execution execution) {
 
     /** Reports the problems of only the wanted objects, because an error may quote a row. */
     private void flush(Catalog catalog, List<CatalogEntry> wanted) {
+        resources.health.forgetAllExcept(catalog);
         for (CatalogEntry entry : catalog.withInputs(wanted)) {
-            if (entry.dataflow() != null) {
-                Problems problems = flushJob(entry);
-                if (problems.badRows() > 0 && wanted.contains(entry)) {
-                    execution.notice(entry.describe() + " lacks " + problems.badRows()
-                            + " bad rows; the last error was " + problems.lastError());
+            try {
+                flush(entry, wanted.contains(entry));
+            } catch (SqlException | KafkaException | UncheckedIOException e) {
+                execution.cancellation().check();
+                if (!isDropped(entry)) {
+                    throw e;
                 }
-            } else if (entry.hasConnector()) {
-                flushDatabase(entry);
             }
+        }
+    }
+
+    private boolean isDropped(CatalogEntry entry) {
+        return resources.catalog.read().all().stream()
+                .noneMatch(other -> other.id().equals(entry.id()) && other.status() != CatalogEntry.Status.DROPPING);
+    }
+
+    private void flush(CatalogEntry entry, boolean wanted) {
+        if (entry.dataflow() != null) {
+            resources.databases.drift(entry.dataflow()).ifPresent(reason -> {
+                throw stuck(entry, reason);
+            });
+            Problems problems = flushJob(entry);
+            if (problems.badRows() > 0 && wanted) {
+                execution.notice(entry.describe() + " lacks " + problems.badRows() + " bad rows; the last error was "
+                        + problems.lastError());
+            }
+        } else if (entry.hasConnector()) {
+            resources.databases.check(entry);
+            flushDatabase(entry);
         }
     }
 

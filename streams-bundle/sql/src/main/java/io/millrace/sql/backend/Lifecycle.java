@@ -79,7 +79,7 @@ record Lifecycle(Resources resources) {
                 createJob(parts.job);
             }
             if (parts.connector != null) {
-                resources.rest.createConnector(entry.workerName(), parts.connector);
+                resources.rest.createConnector(entry.workerName(), "the SQL " + entry.describe(), parts.connector);
             }
             resources.catalog.update(catalog -> {
                 if (current(catalog, entry)
@@ -199,7 +199,9 @@ record Lifecycle(Resources resources) {
         }
         resources.catalog.update(catalog ->
                 current(catalog, entry).isPresent() ? List.of(new CatalogTopic.Change(entry.name(), null)) : List.of());
-        resources.closeWritersExcept(resources.catalog.read());
+        Catalog remaining = resources.catalog.read();
+        resources.closeWritersExcept(remaining);
+        resources.health.forgetAllExcept(remaining);
     }
 
     /** A node that still ran the job would create its topics again. */

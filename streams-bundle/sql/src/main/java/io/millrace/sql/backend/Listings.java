@@ -1,22 +1,18 @@
 package io.millrace.sql.backend;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.DataflowText;
-import io.millrace.sql.dataflow.StoredJson;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
-import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import java.util.List;
@@ -107,59 +103,51 @@ record Listings(Resources resources, Permissions permissions) {
             case VIEW, TOPIC -> new Object[] {name};
             case TABLE -> new Object[] {name, Topics.of(entry.name())};
             case SOURCE -> {
-                LocalRest.Status status = connectorStatus(entry);
+                ObjectStatus status = ObjectStatus.read(resources, entry);
                 String relations = entry.members().stream()
                         .filter(member -> describes(Relations.resource(member)))
                         .map(member -> member.relation().name().toString())
                         .collect(Collectors.joining(", "));
                 yield new Object[] {
-                    name,
-                    state(entry, status.state()),
-                    relations,
-                    entry.hasConnector() ? entry.workerName() : null,
-                    status.detail().isEmpty() ? null : status.detail()
+                    name, status.state(), relations, entry.hasConnector() ? entry.workerName() : null, error(status)
                 };
             }
             case MATERIALIZED_VIEW, SINK -> jobRow(entry);
         };
     }
 
-    private LocalRest.Status connectorStatus(CatalogEntry entry) {
-        LocalRest.Status status = entry.hasConnector()
-                ? resources.rest.connectorStatus(entry.workerName())
-                : new LocalRest.Status("RUNNING", "");
-        return new LocalRest.Status(
-                status.state(),
-                !status.detail().isEmpty() && permissions.seesConnectors() ? Secrets.mask(status.detail()) : "");
-    }
-
-    private static String state(CatalogEntry entry, String running) {
-        return entry.status() == CatalogEntry.Status.READY
-                ? running
-                : entry.status().name();
-    }
-
     private Object[] jobRow(CatalogEntry entry) {
-        JsonNode job = resources.rest.get("jobs", entry.workerName()).orElseGet(() -> StoredJson.tree("{}"));
-        Problems problems = problems(resources.topics.committed(entry.workerName()));
-        LocalRest.Status connector = connectorStatus(entry);
-        String state = job.path("state").asText("MISSING");
-        // An error may quote a row of the input.
-        boolean seesInput = entry.dataflow().topics().stream()
-                .allMatch(topic -> permissions.allows(Permissions.Action.READ, topic));
-        String error = Stream.of(job.path("detail").asText(), connector.detail(), seesInput ? problems.lastError() : "")
+        ObjectStatus status = ObjectStatus.read(resources, entry);
+        return new Object[] {
+            entry.name().toString(),
+            status.state(),
+            entry.workerName(),
+            status.lag(),
+            status.rows().lateRows(),
+            status.rows().badRows(),
+            error(status)
+        };
+    }
+
+    /** An error may quote a row of the input, or a connector's settings. */
+    private String error(ObjectStatus status) {
+        boolean seesInput = seesInput(permissions, status.entry());
+        return Stream.of(
+                        status.jobError(),
+                        permissions.seesConnectors() ? status.connectorError() : "",
+                        seesInput ? status.problem() : "",
+                        seesInput ? status.rows().lastError() : "")
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse(null);
-        return new Object[] {
-            entry.name().toString(),
-            state(entry, state.equals("RUNNING") ? connector.state() : state),
-            entry.workerName(),
-            job.path("lag").asLong(),
-            problems.lateRows(),
-            problems.badRows(),
-            error
-        };
+    }
+
+    /** Whether the caller may read all that the object reads. */
+    static boolean seesInput(Permissions permissions, CatalogEntry entry) {
+        return (entry.dataflow() == null
+                        ? entry.members().stream().map(Relations::resource)
+                        : entry.dataflow().topics().stream())
+                .allMatch(topic -> permissions.allows(Permissions.Action.READ, topic));
     }
 
     private CatalogEntry described(ObjectKind kind, RelationName name) {

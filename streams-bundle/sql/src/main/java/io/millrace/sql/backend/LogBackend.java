@@ -5,13 +5,13 @@ import io.millrace.api.http.HttpError;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.catalog.Caller;
-import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.catalog.ScanBound;
+import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.platform.Permissions;
@@ -33,11 +33,13 @@ final class LogBackend implements Backend {
     private final Resources resources;
     private final Permissions permissions;
     private final Relations relations;
+    private final ReadWarnings warnings;
 
     private LogBackend(Resources resources, Permissions permissions) {
         this.resources = resources;
         this.permissions = permissions;
         this.relations = new Relations(resources, permissions);
+        this.warnings = new ReadWarnings(resources, permissions);
     }
 
     static Backend open(Resources resources, Caller caller) {
@@ -61,9 +63,15 @@ final class LogBackend implements Backend {
     }
 
     @Override
-    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation) {
-        return reporting(() ->
-                new TopicScan(resources, permissions, relations.readable(relation), columns, bounds, cancellation));
+    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
+        return reporting(() -> new TopicScan(
+                resources, permissions, readable(relation, columns, execution), columns, bounds, execution));
+    }
+
+    private TopicFormat readable(Relation relation, List<Column> columns, Execution execution) {
+        TopicFormat format = relations.readable(relation);
+        warnings.send(relation.name(), format.topic(), columns, execution);
+        return format;
     }
 
     @Override
@@ -101,7 +109,10 @@ final class LogBackend implements Backend {
                         new Subscription(
                                 resources,
                                 permissions,
-                                relations.readable(subscribe.relation()),
+                                readable(
+                                        subscribe.relation(),
+                                        subscribe.relation().visibleColumns(),
+                                        execution),
                                 subscribe,
                                 execution));
             case Command.ShowObjects show -> listings.objects(show.kind());

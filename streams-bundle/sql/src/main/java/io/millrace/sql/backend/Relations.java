@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Finds the relations that one session sees: those of the catalog, and all other topics. */
@@ -84,9 +85,14 @@ final class Relations {
                                 : column));
     }
 
-    /** Reads the first and the last records of some partitions. */
     ColumnInference sample(String topic) {
         ColumnInference inference = new ColumnInference(permissions.registry());
+        sample(topic, inference::add);
+        return inference;
+    }
+
+    /** Reads the first and the last records of some partitions. */
+    void sample(String topic, Consumer<Record> records) {
         int sampled = 0;
         for (int partition = 0;
                 partition < resources.topics.partitions(topic) && sampled < SAMPLED_PARTITIONS;
@@ -96,15 +102,14 @@ final class Relations {
             long end = log.endOffset(LogReader.Isolation.READ_COMMITTED);
             if (start < end) {
                 sampled++;
-                long next = sample(new PartitionReader(log, start), end, inference);
-                sample(new PartitionReader(log, Math.max(next, end - SAMPLED_RECORDS)), end, inference);
+                long next = sample(new PartitionReader(log, start), end, records);
+                sample(new PartitionReader(log, Math.max(next, end - SAMPLED_RECORDS)), end, records);
             }
         }
-        return inference;
     }
 
     /** Returns the offset after the sample. */
-    private static long sample(PartitionReader reader, long end, ColumnInference inference) {
+    private static long sample(PartitionReader reader, long end, Consumer<Record> records) {
         Cancellation never = new Cancellation();
         long next = end;
         for (int i = 0; i < SAMPLED_RECORDS; i++) {
@@ -112,7 +117,7 @@ final class Relations {
             if (record == null) {
                 return end;
             }
-            inference.add(record);
+            records.accept(record);
             next = record.offset() + 1;
         }
         return next;

@@ -3,6 +3,7 @@ package io.millrace.sql.backend;
 import io.millrace.api.broker.Identity;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.job.Host;
 import io.millrace.sql.job.ViewFlow;
 import io.millrace.sql.job.ViewJob;
@@ -14,6 +15,7 @@ import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.state.StateSpace;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.streams.flow.FlowProgram;
 import java.util.Map;
@@ -31,6 +33,8 @@ final class Resources implements Host, AutoCloseable {
     final Topics topics;
     final LocalRest rest;
     final CatalogTopic catalog;
+    final DatabaseWatch databases;
+    final HealthMonitor health = new HealthMonitor(this);
     private final StateSpace space;
 
     /** By the id of the table. */
@@ -41,6 +45,7 @@ final class Resources implements Host, AutoCloseable {
         topics = new Topics(node);
         rest = new LocalRest(node);
         catalog = new CatalogTopic(node);
+        databases = new DatabaseWatch(rest);
         space = new StateSpace(
                 NodeConfig.of(context).data().resolve("sql/state"),
                 Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
@@ -69,10 +74,22 @@ final class Resources implements Host, AutoCloseable {
             if (!output.startsWith(job.name())) {
                 creator.require(Permissions.Action.WRITE, output);
             }
-            return Optional.empty();
+            return databases.drift(job.dataflow());
         } catch (SqlException e) {
             return Optional.of("it runs with the rights of its creator; " + e.getMessage());
         }
+    }
+
+    @Override
+    public Optional<RelationName> databaseTable(TopicFormat format) {
+        return format.envelope() != TopicFormat.Envelope.DEBEZIUM
+                ? Optional.empty()
+                : catalog.read().all().stream()
+                        .filter(CatalogEntry::hasConnector)
+                        .flatMap(entry -> entry.members().stream())
+                        .filter(member -> member.format().equals(format))
+                        .map(member -> member.relation().name())
+                        .findFirst();
     }
 
     TableWriter writer(CatalogEntry table) {
@@ -95,6 +112,7 @@ final class Resources implements Host, AutoCloseable {
 
     @Override
     public void close() {
+        health.close();
         closeWritersExcept(Catalog.EMPTY);
         catalog.close();
         node.close();

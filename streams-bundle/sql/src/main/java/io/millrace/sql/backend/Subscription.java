@@ -52,7 +52,7 @@ final class Subscription implements Cursor {
         this.withSnapshot = Options.of(command.options(), "snapshot").isOnByDefault("snapshot");
         this.cancellation = execution.cancellation();
         this.scan = new TopicScan(
-                resources, permissions, format, command.relation().visibleColumns(), List.of(), cancellation);
+                resources, permissions, format, command.relation().visibleColumns(), List.of(), execution);
     }
 
     static List<Column> columns(Relation relation) {

@@ -3,10 +3,12 @@ package io.millrace.sql.backend;
 import io.millrace.api.log.LogReader;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.ScanBound;
 import io.millrace.sql.format.RecordDecoder;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.format.SchemaGuard;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.operator.Context;
 import io.millrace.sql.operator.Receiver;
@@ -15,12 +17,14 @@ import io.millrace.sql.platform.PartitionReader;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.state.State;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 
-/** The rows of a relation at the start of a query. A record that cannot be read is an error. */
+/** The rows of a relation at the start of a query. A record that cannot be read is an error, unless the session skips it. */
 final class TopicScan implements Cursor {
 
     /** A partition, and the offset at which the scan ends. */
@@ -29,10 +33,12 @@ final class TopicScan implements Cursor {
     private final TopicFormat format;
     private final ScanRange range;
     private final Cancellation cancellation;
+    private final Execution execution;
     private final Context context;
     private final List<Part> parts = new ArrayList<>();
     private Receiver changes = (_, _) -> {};
     private Object[] appended;
+    private boolean skipping;
     private int index;
     private Cursor folded;
 
@@ -42,12 +48,17 @@ final class TopicScan implements Cursor {
             TopicFormat format,
             List<Column> columns,
             List<ScanBound> bounds,
-            Cancellation cancellation) {
+            Execution execution) {
         this.format = format;
         this.range = ScanRange.of(format, bounds);
-        this.cancellation = cancellation;
+        this.execution = execution;
+        this.cancellation = execution.cancellation();
         this.context = new Context(new State(resources.space(), null));
         RegistryJson registry = permissions.registry();
+        SchemaGuard guard = resources
+                .databaseTable(format)
+                .map(table -> new SchemaGuard(table, SqlState.DATATYPE_MISMATCH::error))
+                .orElse(null);
         int partitions = resources.topics.partitions(format.topic());
         for (int partition = 0; partition < partitions; partition++) {
             if (partition < range.min(RecordField.PARTITION) || partition > range.max(RecordField.PARTITION)) {
@@ -70,7 +81,7 @@ final class TopicScan implements Cursor {
             }
             SourceOperator source = new SourceOperator(
                     partition,
-                    new RecordDecoder(format, columns, partition, registry),
+                    new RecordDecoder(format, columns, partition, registry, guard),
                     format.isAppendOnly(),
                     context,
                     (row, weight) -> {
@@ -100,7 +111,7 @@ final class TopicScan implements Cursor {
         boolean more = true;
         while (appended == null && more) {
             more = read(part, part.end);
-            context.requireNoBadRows();
+            requireNoBadRows();
         }
         return appended;
     }
@@ -111,7 +122,7 @@ final class TopicScan implements Cursor {
             while (more) {
                 more = read(part, part.end);
             }
-            context.requireNoBadRows();
+            requireNoBadRows();
             folded = part.source.rows();
         }
         return folded.next();
@@ -135,7 +146,17 @@ final class TopicScan implements Cursor {
     }
 
     void requireNoBadRows() {
-        context.requireNoBadRows();
+        try {
+            if (!skipping) {
+                context.requireNoBadRows();
+            }
+        } catch (SqlException e) {
+            if (!"on".equals(execution.setting("skip_bad_rows"))) {
+                throw new SqlException(e.state(), e.getMessage() + "; SET skip_bad_rows = on leaves such rows out", e);
+            }
+            skipping = true;
+            execution.notice("bad rows are left out, such as " + e.getMessage());
+        }
     }
 
     @Override

@@ -64,7 +64,7 @@ public record Dataflow(int version, List<Step> steps, int inputPartitions, int p
         return reads().anyMatch(read -> read.time() >= 0);
     }
 
-    private Stream<Operation.Read> reads() {
+    public Stream<Operation.Read> reads() {
         return steps.stream()
                 .map(Step::operation)
                 .filter(Operation.Read.class::isInstance)

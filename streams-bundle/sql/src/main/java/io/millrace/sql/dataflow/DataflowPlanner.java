@@ -83,6 +83,7 @@ public final class DataflowPlanner {
                 .anyMatch(expr -> Exprs.hasSubquery(expr) || Exprs.hasOuter(expr) || Exprs.isVolatile(expr))) {
             throw SqlException.unsupported("this subquery or volatile function in a materialized view");
         }
+        Plans.expressions(plan).forEach(ConstantArguments::check);
         return switch (plan) {
             case Plan.Scan scan -> read(scan);
             case Plan.Constant node ->

@@ -6,6 +6,9 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -18,6 +21,14 @@ final class JsonMembers {
     private static final int REMEMBERED_NAME_BYTES = 128;
 
     private final byte[][] names;
+    /** The indexes of the names that also match in another case. */
+    private final Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    /** The ranges of the values of such matches, and their number. */
+    private final int[] otherStarts;
+
+    private final int[] otherEnds;
+    private final int[] otherCounts;
+
     private final byte[][] lastNames = new byte[REMEMBERED_MEMBERS][];
     private final int[] lastIndexes = new int[REMEMBERED_MEMBERS];
     private final int[] starts;
@@ -28,6 +39,16 @@ final class JsonMembers {
 
     /** @param names distinct; null for an index that is not a member */
     JsonMembers(List<String> names) {
+        this(names, _ -> false);
+    }
+
+    JsonMembers(List<String> names, Predicate<String> ignoresCase) {
+        IntStream.range(0, names.size())
+                .filter(i -> names.get(i) != null && ignoresCase.test(names.get(i)))
+                .forEach(i -> anyCase.put(names.get(i), i));
+        otherStarts = new int[names.size()];
+        otherEnds = new int[names.size()];
+        otherCounts = new int[names.size()];
         this.names = names.stream()
                 .map(name -> name == null ? null : name.getBytes(UTF_8))
                 .toArray(byte[][]::new);
@@ -43,6 +64,7 @@ final class JsonMembers {
         Arrays.fill(starts, -1);
         int at = expect(skipSpace(from), '{');
         boolean more = peek(at) != '}';
+        boolean otherCase = false;
         while (more) {
             if (peek(at) != '"') {
                 throw malformed();
@@ -54,6 +76,14 @@ final class JsonMembers {
             if (index >= 0) {
                 starts[index] = start;
                 ends[index] = end;
+            } else if (index < -1) {
+                if (!otherCase) {
+                    Arrays.fill(otherCounts, 0);
+                    otherCase = true;
+                }
+                otherStarts[-2 - index] = start;
+                otherEnds[-2 - index] = end;
+                otherCounts[-2 - index]++;
             }
             count++;
             at = skipSpace(end);
@@ -62,6 +92,21 @@ final class JsonMembers {
         }
         if (expect(at, '}') != limit) {
             throw malformed();
+        }
+        if (otherCase) {
+            fillFromOtherCase();
+        }
+    }
+
+    private void fillFromOtherCase() {
+        for (int i = 0; i < starts.length; i++) {
+            if (starts[i] < 0 && otherCounts[i] > 1) {
+                throw SqlState.AMBIGUOUS_COLUMN.error("several of its fields match column "
+                        + new String(names[i], UTF_8) + "; declare the column with a field's name in double quotes");
+            } else if (starts[i] < 0 && otherCounts[i] == 1) {
+                starts[i] = otherStarts[i];
+                ends[i] = otherEnds[i];
+            }
         }
     }
 
@@ -96,7 +141,15 @@ final class JsonMembers {
         return lastIndexes[count];
     }
 
+    /** Returns -1 for no match, and -2 minus the index for a match in another case. */
     private int indexOf(int start, int end) {
+        int exact = exactIndexOf(start, end);
+        return exact >= 0 || anyCase.isEmpty()
+                ? exact
+                : -2 - anyCase.getOrDefault(JsonValues.string(json, start, end), -1);
+    }
+
+    private int exactIndexOf(int start, int end) {
         int length = end - start - 2;
         for (int i = 0; i < names.length; i++) {
             byte[] name = names[i];

@@ -17,10 +17,14 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** Reads the JSON value of one column. */
 final class JsonValues {
+
+    /** Stands for a value that the type would round or cut. */
+    static final Object INEXACT = new Object();
 
     private static final byte[] NULL = "null".getBytes(UTF_8);
     private static final long NO_MATCH = Long.MIN_VALUE;
@@ -49,6 +53,26 @@ final class JsonValues {
             return own && type.is(SqlType.Kind.JSONB) ? new Jsonb(null) : null;
         }
         return constraint.apply(unconstrained(json, start, end));
+    }
+
+    /** As {@link #read}, but may return {@link #INEXACT}. */
+    Object readExactly(byte[] json, int start, int end) {
+        if (json[start] == 'n' || type.array()) {
+            return read(json, start, end);
+        }
+        Object value = unconstrained(json, start, end);
+        Object constrained = constraint.apply(value);
+        boolean exact = switch (type.kind()) {
+            case NUMERIC -> ((BigDecimal) value).compareTo((BigDecimal) constrained) == 0;
+            case FLOAT4 ->
+                json[start] != '"'
+                        && json[start] != '{'
+                        && Double.parseDouble(text(json, start, end))
+                                == Double.parseDouble(Float.toString(((Number) value).floatValue()));
+            case DATE -> encodedType == null || encodedType.is(SqlType.Kind.DATE);
+            default -> Objects.equals(value, constrained);
+        };
+        return exact ? constrained : INEXACT;
     }
 
     /** Reads PostgreSQL's text form. */

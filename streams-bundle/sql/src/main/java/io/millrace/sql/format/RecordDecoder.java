@@ -51,6 +51,7 @@ public final class RecordDecoder {
     private final TopicFormat format;
     private final int partition;
     private final RegistryJson registry;
+    private final SchemaGuard guard;
     private final Columns rowColumns;
     private final Columns keyColumns;
     private final JsonMembers wrapper = new JsonMembers(List.of("schema", "payload"));
@@ -65,6 +66,13 @@ public final class RecordDecoder {
     private int end;
 
     public RecordDecoder(TopicFormat format, List<Column> columns, int partition, RegistryJson registry) {
+        this(format, columns, partition, registry, null);
+    }
+
+    /** @param guard null unless the topic has a table of a database source */
+    public RecordDecoder(
+            TopicFormat format, List<Column> columns, int partition, RegistryJson registry, SchemaGuard guard) {
+        this.guard = guard;
         this.format = format;
         this.partition = partition;
         this.registry = registry;
@@ -222,9 +230,11 @@ public final class RecordDecoder {
                     .map(column -> format.own() ? null : RecordField.named(column.name()))
                     .toArray(RecordField[]::new);
             readers = new JsonValues[fields.length];
-            members = new JsonMembers(IntStream.range(0, fields.length)
-                    .mapToObj(i -> fields[i] == null ? columns.get(i).name() : null)
-                    .toList());
+            members = new JsonMembers(
+                    IntStream.range(0, fields.length)
+                            .mapToObj(i -> fields[i] == null ? columns.get(i).name() : null)
+                            .toList(),
+                    name -> FieldNames.ignoresCase(format.encodings(), name));
             readsValue = Stream.of(fields).anyMatch(Objects::isNull);
             use(format.encodings());
         }
@@ -235,7 +245,7 @@ public final class RecordDecoder {
                     i -> new JsonValues(
                             columns.get(i).type(),
                             format.own(),
-                            encodings.get(columns.get(i).name())));
+                            FieldNames.encoding(encodings, columns.get(i).name())));
         }
 
         Object[] read(Record record) {
@@ -269,15 +279,16 @@ public final class RecordDecoder {
             if (exact != null) {
                 return isEvent && exact.equals(Unavailable.DEFAULT) ? UNCHANGED : readers[index].parse(exact);
             }
-            if (from < 0) {
-                return null;
-            }
             if (isEvent
+                    && from >= 0
                     && (Arrays.equals(json, from, to, TEXT_PLACEHOLDER, 0, TEXT_PLACEHOLDER.length)
                             || Arrays.equals(json, from, to, BYTES_PLACEHOLDER, 0, BYTES_PLACEHOLDER.length))) {
                 return UNCHANGED;
             }
-            return readers[index].read(json, from, to);
+            if (guard != null) {
+                return guard.read(columns.get(index), readers[index], json, from, to);
+            }
+            return from < 0 ? null : readers[index].read(json, from, to);
         }
     }
 }

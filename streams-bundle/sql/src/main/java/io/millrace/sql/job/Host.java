@@ -2,7 +2,9 @@ package io.millrace.sql.job;
 
 import io.millrace.api.broker.Identity;
 import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.state.StateSpace;
+import io.millrace.sql.type.RelationName;
 import java.util.Optional;
 
 /** What the job of a view needs of its node. Thread-safe. */
@@ -13,7 +15,12 @@ public interface Host {
     /** Returns a reader for the schemas that the principal may see; null stands for the platform. */
     RegistryJson registry(Identity principal);
 
-    /** Returns why the job's creator may no longer run it, or empty if it may. */
+    /** Returns the table of a database source that has this format, if any. */
+    default Optional<RelationName> databaseTable(TopicFormat format) {
+        return Optional.empty();
+    }
+
+    /** Returns why the job must wait: its creator may no longer run it, or a table that it reads has changed. */
     Optional<String> denial(ViewJob job);
 
     /**

@@ -5,6 +5,7 @@ import io.millrace.sql.dataflow.Operation;
 import io.millrace.sql.format.RecordDecoder;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.format.RegistryJson;
+import io.millrace.sql.format.SchemaGuard;
 import io.millrace.sql.operator.Context;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.operator.Receiver;
@@ -17,8 +18,10 @@ import io.millrace.sql.type.RowCodec;
 import io.millrace.streams.flow.CheckpointedStore;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.Output;
+import io.millrace.streams.flow.RecordException;
 import io.millrace.streams.flow.StoreCheckpoint;
 import io.millrace.streams.flow.Task;
+import io.millrace.streams.flow.UnrecoverableException;
 import io.millrace.streams.flow.UnusableCheckpointException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -108,6 +111,20 @@ final class ViewTask implements Task {
             }
         }
 
+        @Override
+        protected RecordException failure(long offset, RuntimeException e) {
+            if (e instanceof UnrecoverableException) {
+                throw e;
+            }
+            return super.failure(offset, e);
+        }
+
+        @Override
+        public void onRecordsLost(long from, long to) {
+            throw new UnrecoverableException("offsets " + from + " to " + (to - 1) + " of " + topic() + "-" + partition
+                    + " were deleted before they were read; drop the view or sink and create it again");
+        }
+
         /** It is never empty once the task has committed, which FLUSH waits for. One input has the counts. */
         @Override
         public String metadata() {
@@ -137,7 +154,7 @@ final class ViewTask implements Task {
         }
         Dataflow dataflow = job.dataflow();
         if (stageNumber == 0) {
-            inputs.forEach(input -> addSources(input, host.registry(job.creator())));
+            inputs.forEach(input -> addSources(input, host));
         } else {
             addShuffles(inputs.getFirst());
         }
@@ -147,7 +164,8 @@ final class ViewTask implements Task {
                 .toArray();
     }
 
-    private void addSources(Input input, RegistryJson registry) {
+    private void addSources(Input input, Host host) {
+        RegistryJson registry = host.registry(job.creator());
         List<Dataflow.Step> steps = job.dataflow().steps();
         Map<Operation.Read, List<Receiver>> shared = new HashMap<>();
         for (int id = 0; id < steps.size(); id++) {
@@ -159,7 +177,11 @@ final class ViewTask implements Task {
                         : new ArrayList<>();
                 outs.add(read.time() < 0 ? stage.receiver(id) : observingTime(read, input, stage.receiver(id)));
                 if (outs.size() == 1) {
-                    RecordDecoder decoder = new RecordDecoder(read.format(), read.columns(), partition, registry);
+                    SchemaGuard guard = host.databaseTable(read.format())
+                            .map(table -> new SchemaGuard(table, UnrecoverableException::new))
+                            .orElse(null);
+                    RecordDecoder decoder =
+                            new RecordDecoder(read.format(), read.columns(), partition, registry, guard);
                     input.readers.add(
                             new SourceOperator(id, decoder, read.format().isAppendOnly(), context, all(outs))::read);
                 }
@@ -181,7 +203,7 @@ final class ViewTask implements Task {
         long delay = read.format().watermark().delayMicros();
         return (row, weight) -> {
             if (row[read.time()] instanceof Long time && !DateTimes.isInfinite(time)) {
-                watermarks.observe(sender, TimeBound.plus(time, -delay));
+                watermarks.observeRecord(sender, TimeBound.plus(time, -delay), now);
             }
             out.accept(row, weight);
         };

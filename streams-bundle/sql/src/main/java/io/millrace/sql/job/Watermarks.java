@@ -1,5 +1,7 @@
 package io.millrace.sql.job;
 
+import io.millrace.sql.operator.TimeBound;
+import io.millrace.sql.type.DateTimes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -16,6 +18,9 @@ final class Watermarks {
 
     /** The watermark of a sender that reads no time. */
     static final long UNBOUNDED = Long.MAX_VALUE;
+
+    /** More than any time zone's offset, because a timestamp without a zone may be a local time. */
+    private static final long MAX_LEAD_MICROS = DateTimes.DAY;
 
     private final long timeoutMillis;
     private final long[] senders;
@@ -34,6 +39,13 @@ final class Watermarks {
     void observe(int sender, long watermark) {
         senders[sender] = Math.max(senders[sender], watermark);
         heard[sender] = true;
+    }
+
+    /** Ignores a time that is far ahead of both the clock and the sender, as that of a device with a wrong clock. */
+    void observeRecord(int sender, long watermark, long nowMillis) {
+        if (watermark <= TimeBound.plus(Math.max(senders[sender], 1000 * nowMillis), MAX_LEAD_MICROS)) {
+            observe(sender, watermark);
+        }
     }
 
     long of(int sender) {

@@ -301,7 +301,7 @@ public final class AggregateOperator implements Operator {
     }
 
     private void store(Group group) {
-        if (group.rows == 0 && !global) {
+        if (Bags.checkedCount(group.rows) == 0 && !global) {
             if (group.stored) {
                 state.put(group.stateName, null);
             }

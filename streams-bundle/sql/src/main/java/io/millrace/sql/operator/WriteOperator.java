@@ -2,6 +2,7 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.format.RowEncoder;
 import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.Key;
 import io.millrace.sql.state.State;
 import io.millrace.sql.type.RowCodec;
@@ -71,7 +72,7 @@ public final class WriteOperator implements Operator {
         byte[] item = HexFormat.of().parseHex(digest);
         byte[] stored = context.state().get(counts, item);
         long before = stored == null ? 0 : (Long) RowCodec.decode(stored)[0];
-        long after = before + weight;
+        long after = Bags.checkedCount(before + weight);
         context.state().put(counts, item, after == 0 ? null : RowCodec.encode(new Object[] {after}));
         for (long copy = Math.min(before, after); copy < Math.max(before, after); copy++) {
             // Other tasks may have copies of the same row.

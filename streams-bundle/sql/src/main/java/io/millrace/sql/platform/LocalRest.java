@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.framework.InvalidSyntaxException;
 
@@ -31,12 +32,25 @@ public record LocalRest(Node node) {
         return call("GET", null, path);
     }
 
-    public void createConnector(String name, Map<String, String> config) {
+    public void createConnector(String name, String owner, Map<String, String> config) {
         Map<String, String> declared = new HashMap<>(config);
         declared.put("millrace.hide.passwords", "true");
+        declared.put("millrace.owner", owner);
         if (call("PUT", declared, "connectors", name, "config").isEmpty()) {
             throw SqlState.CANNOT_CONNECT_NOW.error("the node has no Connect runtime");
         }
+    }
+
+    /** Makes a sink connector write all records again, with these changes of its settings. Can be repeated. */
+    public void rewindConnector(String name, Supplier<Map<String, String>> whileStopped) {
+        call("PUT", null, "connectors", name, "stop");
+        call("DELETE", null, "connectors", name, "offsets");
+        patchConnector(name, whileStopped.get());
+        call("PUT", null, "connectors", name, "resume");
+    }
+
+    public void patchConnector(String name, Map<String, String> changes) {
+        call("PATCH", changes, "connectors", name, "config");
     }
 
     public void deleteConnector(String name) {

@@ -20,6 +20,12 @@ import org.apache.kafka.common.config.ConfigException;
  */
 public record Database(String jdbcUrl, String user, String password) {
 
+    /**
+     * The connector setting with the OID of a sink's table, or with {@code topic:oid} for each table of a source.
+     * Connectors that an earlier release created lack it.
+     */
+    public static final String TABLE_OIDS = "millrace.owner.table.oids";
+
     /** The rest of such a password would not be masked in the statement's text. */
     private static final Pattern UNESCAPED_PASSWORD = Pattern.compile("[?&]password=[^&]*[\\s;',)@]");
 

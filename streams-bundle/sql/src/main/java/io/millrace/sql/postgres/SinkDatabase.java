@@ -1,13 +1,16 @@
 package io.millrace.sql.postgres;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.database.postgres.PostgresTable;
 import io.millrace.database.postgres.PostgresTables;
+import io.millrace.database.sql.Sql;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +68,27 @@ public record SinkDatabase(Database database, String schema, String table) {
         return format.isKeyedByColumns() ? Exprs.map(format.keyColumns(), Column::name) : List.of(RowFormat.ROW_ID);
     }
 
-    public void createTable(RowFormat format) {
+    /** Returns the table that a connector of {@link #connectorConfig} writes. */
+    public static SinkDatabase ofConnector(JsonNode config) {
+        return of(
+                new Database(
+                        config.path("connection.url").asText(),
+                        config.path("connection.user").asText(),
+                        config.path("connection.password").asText()),
+                config.path("table.name.format").asText());
+    }
+
+    /** @return null if the table does not exist */
+    public String oid() {
+        return database.use(this::oid);
+    }
+
+    private String oid(Sql sql) throws SQLException {
+        return sql.text("SELECT to_regclass(?)::oid", quoted());
+    }
+
+    /** Creates the table unless it exists, and returns its OID. */
+    public String createTable(RowFormat format) {
         List<String> parts = Exprs.map(
                 format.columns(),
                 column -> Identifiers.quote(column.name()) + " " + column.type().sqlName());
@@ -75,12 +98,12 @@ public record SinkDatabase(Database database, String schema, String table) {
         if (format.isKeyed()) {
             parts.add("PRIMARY KEY (" + String.join(", ", Exprs.map(keyNames(format), Identifiers::quote)) + ")");
         }
-        database.use(sql -> {
+        return database.use(sql -> {
             // IF NOT EXISTS would need the privilege to create tables even if it exists.
-            if (PostgresTables.named(sql, quoted()).isEmpty()) {
+            if (oid(sql) == null) {
                 sql.execute("CREATE TABLE " + quoted() + " (" + String.join(", ", parts) + ")");
             }
-            return null;
+            return oid(sql);
         });
     }
 

@@ -8,6 +8,7 @@ import io.millrace.database.postgres.PostgresTables;
 import io.millrace.database.sql.TableName;
 import io.millrace.sql.format.ConnectTypes;
 import io.millrace.sql.format.RecordField;
+import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
@@ -43,7 +44,12 @@ public record SourceDatabase(Database database) {
             Set.of("bpchar", "citext", "inet", "cidr", "macaddr", "macaddr8", "xml", "ltree");
 
     public record Table(
-            String schema, String name, List<Column> columns, List<Column> key, Map<String, String> encodings) {}
+            long oid,
+            String schema,
+            String name,
+            List<Column> columns,
+            List<Column> key,
+            Map<String, String> encodings) {}
 
     /**
      * Returns the tables that can be followed exactly.
@@ -111,9 +117,14 @@ public record SourceDatabase(Database database) {
         return table.access().readable() && table.access().owned() ? null : "the user does not own it";
     }
 
-    private static Table table(PostgresTable found, Consumer<String> notices) {
+    static Table table(PostgresTable found, Consumer<String> notices) {
         Table table = new Table(
-                found.name().schema(), found.name().name(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
+                found.oid(),
+                found.name().schema(),
+                found.name().name(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new TreeMap<>());
         for (PostgresTable.Column column : found.columns()) {
             String name = column.name();
             // A domain of a domain is not supported.
@@ -184,10 +195,19 @@ public record SourceDatabase(Database database) {
                 "false",
                 "message.prefix.include.list",
                 FLUSH_PREFIX));
+        config.put(
+                Database.TABLE_OIDS,
+                tables.stream()
+                        .map(table -> topic(topicPrefix, table.schema, table.name) + ":" + table.oid)
+                        .collect(Collectors.joining(",")));
         if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES) {
             config.putAll(Map.of("snapshot.fetch.size", "1024", "max.queue.size", "1024", "max.batch.size", "512"));
         }
         return config;
+    }
+
+    public static String topic(String prefix, String schema, String table) {
+        return prefix + "." + Topics.escape(schema) + "." + Topics.escape(table);
     }
 
     /** The topic that receives the markers. */

@@ -74,6 +74,15 @@ public record Bags(State state) {
         return encoded;
     }
 
+    /** A negative count means that a row was retracted which the view never had, so its result is wrong. */
+    public static long checkedCount(long count) {
+        if (count < 0) {
+            throw new IllegalStateException(
+                    "the view's state has a negative row count; drop the view and create it again");
+        }
+        return count;
+    }
+
     private static byte[] value(long count, long prefixLength, long matches) {
         return RowCodec.encode(new Object[] {count, prefixLength, matches});
     }
@@ -100,7 +109,7 @@ public record Bags(State state) {
     }
 
     public void put(byte[] group, Copies row) {
-        boolean single = row.count() == 1 && row.prefixLength() < SINGLE.length && row.matches() == 0;
+        boolean single = checkedCount(row.count()) == 1 && row.prefixLength() < SINGLE.length && row.matches() == 0;
         state.put(
                 group,
                 row.item(),

@@ -3,7 +3,6 @@ package io.millrace.sql.job;
 import io.millrace.api.broker.Identity;
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.catalog.Caller;
-import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
@@ -34,6 +33,7 @@ import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,7 +64,9 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     private final Map<String, Dataflow> dataflows = new HashMap<>();
     private final List<Slot> slots = new ArrayList<>();
     private final Session session = new Session(this, new Caller(null, ""), SqlLimits.DEFAULT);
-    private long now;
+    /** Later than the times of the tests' records. */
+    private long now = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
+
     int kills;
 
     /** For the tasks that start from now on. */
@@ -302,7 +304,7 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     }
 
     @Override
-    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Cancellation cancellation) {
+    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
         throw new UnsupportedOperationException("only views are simulated");
     }
 

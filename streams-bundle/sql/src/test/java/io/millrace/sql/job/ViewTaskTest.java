@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.sql.catalog.TableDefinition;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.operator.Problems;
+import io.millrace.sql.state.Bags;
+import io.millrace.sql.state.State;
 import io.millrace.sql.state.StateSpace;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.SqlException;
@@ -83,6 +85,36 @@ class ViewTaskTest {
 
         assertThat(cluster.rows("v")).containsExactly("10:00:00|2", "10:01:00|2");
         assertThat(cluster.problems("v").lateRows()).isEqualTo(1);
+    }
+
+    @Test
+    void aRecordFromTheFutureMakesNoRowLate() {
+        cluster.execute(COUNTS);
+        for (int partition = 0; partition < 2; partition++) {
+            cluster.append("events", partition, null, "{\"ts\":\"2099-01-01 12:00:00\"}".getBytes(UTF_8));
+        }
+        cluster.settle(0);
+        event(0, "10:00:10");
+
+        assertThat(cluster.rows("v")).containsExactly("10:00:00|1", "12:00:00|2");
+    }
+
+    @Test
+    void retractingARowThatTheStateLacksIsAFailure() {
+        try (State state = new State(cluster.space(), null)) {
+            assertThatThrownBy(() -> new Bags(state).add(State.group(0, 0), Bags.Copies.of(new Object[] {1L}, -1)))
+                    .hasMessageContaining("negative row count");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ts AT TIME ZONE 'CET'", "to_date(s, 'DD Mon YYYY')", "s ~ 'a(?=b)'"})
+    void aConstantThatFailsForEveryRowIsRejected(String expression) {
+        cluster.execute(
+                "CREATE MATERIALIZED VIEW fine AS SELECT ts AT TIME ZONE s, to_date(s, 'DD.MM.YYYY'), s ~ s FROM events");
+
+        assertThatThrownBy(() -> cluster.execute("CREATE MATERIALIZED VIEW v AS SELECT " + expression + " FROM events"))
+                .hasMessageMatching(".*not (supported|recognized).*");
     }
 
     @Test

@@ -8,10 +8,14 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A session on a node or on PostgreSQL, through PostgreSQL's JDBC driver. */
 public record SqlConnection(Connection jdbc) implements AutoCloseable {
@@ -62,6 +66,16 @@ public record SqlConnection(Connection jdbc) implements AutoCloseable {
     /** Returns the sorted rows of the first statement, with the values of each joined by bars. */
     public List<String> run(String sql) throws SQLException {
         return rows(sql).stream().map(row -> String.join("|", row)).sorted().toList();
+    }
+
+    /** Returns the notices of a statement, each on a line. */
+    public String notices(String sql) throws SQLException {
+        try (Statement statement = jdbc.createStatement()) {
+            statement.execute(sql);
+            return Stream.iterate(statement.getWarnings(), Objects::nonNull, SQLWarning::getNextWarning)
+                    .map(Throwable::getMessage)
+                    .collect(Collectors.joining("\n"));
+        }
     }
 
     /** Waits until a query returns these rows. */

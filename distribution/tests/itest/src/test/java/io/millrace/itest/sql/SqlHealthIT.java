@@ -1,0 +1,228 @@
+package io.millrace.itest.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.Pause;
+import io.millrace.itest.support.SqlConnection;
+import io.millrace.testing.Suite;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A view or sink is right, or it says that it is not. */
+@Tag(Suite.E2E)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SqlHealthIT {
+    /** @param reason why the view of the columns id and v stops; empty if it follows */
+    private record Migration(String type, String statements, String reason) {}
+
+    private static final List<Migration> MIGRATIONS = List.of(
+            new Migration(
+                    "int NOT NULL", "ALTER TABLE @ RENAME v TO w; UPDATE @ SET w = 2", "column v of db.@ was renamed"),
+            new Migration("int", "ALTER TABLE @ DROP v", "column v of db.@ was renamed"),
+            new Migration(
+                    "numeric(4, 2)",
+                    "ALTER TABLE @ ALTER v TYPE numeric(9, 4); UPDATE @ SET v = 2.004",
+                    "no longer fits numeric(4,2)"),
+            new Migration("real", "ALTER TABLE @ ALTER v TYPE float8; UPDATE @ SET v = pi()", "column v of db.@"),
+            new Migration("int", "ALTER TABLE @ ALTER v TYPE bigint; UPDATE @ SET v = 1e10", "no longer fits integer"),
+            new Migration("varchar(2)", "ALTER TABLE @ ALTER v TYPE text; UPDATE @ SET v = 'long'", "no longer fits"),
+            new Migration(
+                    "int NOT NULL", "ALTER TABLE @ ALTER v DROP NOT NULL; UPDATE @ SET v = NULL", "no longer NOT NULL"),
+            new Migration("int", "ALTER TABLE @ DROP CONSTRAINT @_pkey, ADD PRIMARY KEY (v)", "another primary key"),
+            new Migration("int", "ALTER TABLE @ RENAME TO other", "table db.@ was renamed"),
+            new Migration("int", "DROP TABLE @; CREATE TABLE @ (id int PRIMARY KEY, v int)", "dropped or replaced"),
+            new Migration("int", "ALTER TABLE @ ALTER v TYPE bigint, ADD w int; UPDATE @ SET v = 2", ""),
+            new Migration("real", "ALTER TABLE @ RENAME unread TO w; UPDATE @ SET v = 0.1", ""),
+            new Migration("int", "ALTER TABLE @ DROP v, ADD v int", ""));
+
+    private SqlShop shop;
+    private Millrace node;
+    private SqlConnection sql;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        int port = Millrace.freePort();
+        shop = new SqlShop(directory);
+        node = Millrace.start(directory.resolve("data"), "--set", "sql.listen=127.0.0.1:" + port);
+        sql = SqlConnection.to(node, port);
+    }
+
+    @AfterAll
+    void stop() throws SQLException {
+        try (SqlShop _ = shop;
+                Millrace _ = node) {
+            sql.close();
+        }
+    }
+
+    @Test
+    void aSchemaChangeIsFollowedOrStopsItsReadersWithTheirRows() throws Exception {
+        Map<String, Migration> tables = new LinkedHashMap<>();
+        for (Migration migration : MIGRATIONS) {
+            String table = "t" + tables.size();
+            tables.put(table, migration);
+            shop.source.run(
+                    "CREATE TABLE %s (id int PRIMARY KEY, unread int, v %s); INSERT INTO %1$s VALUES (1, 1, '1')"
+                            .formatted(table, migration.type()));
+        }
+        sql.run("CREATE SOURCE db FROM '" + shop.url("shop") + "'");
+        for (String table : tables.keySet()) {
+            sql.run("CREATE MATERIALIZED VIEW %s AS SELECT id, v FROM db.%1$s".formatted(table));
+        }
+        sql.run("CREATE MATERIALIZED VIEW above AS SELECT count(*) FROM t0");
+        sql.run("CREATE SINK kept FROM t0 INTO '" + shop.url("reports") + "' TABLE kept");
+        shop.reports.await("TABLE kept", List.of("1|1"));
+
+        for (String table : tables.keySet()) {
+            shop.source.run(tables.get(table).statements().replace("@", table));
+        }
+        for (String table : tables.keySet()) {
+            String reason = tables.get(table).reason().replace("@", table);
+            if (reason.isEmpty()) {
+                sql.await("TABLE " + table, shop.source.run("SELECT id, v FROM " + table));
+                assertThat(shown("MATERIALIZED VIEWS", table))
+                        .contains("RUNNING")
+                        .endsWith("|null");
+            } else {
+                await(() -> shown("MATERIALIZED VIEWS", table), reason);
+                await(this::findings, "materialized view " + table + ": ");
+                assertThat(sql.run("SELECT id, v::float8 FROM " + table))
+                        .as(table)
+                        .containsExactly("1|1");
+            }
+        }
+        assertThat(sql.notices("TABLE above")).contains("materialized view t0");
+        assertThat(shop.reports.run("TABLE kept")).containsExactly("1|1");
+        sql.assertFails("FLUSH", "55000");
+        sql.run("DROP SOURCE db CASCADE");
+    }
+
+    @Test
+    void aSinkRefillsItsTableAndCountsWhatItsConnectorLacks() throws Exception {
+        sql.run("CREATE TABLE stock (id int PRIMARY KEY)");
+        sql.run("INSERT INTO stock VALUES (1), (2)");
+        sql.run("CREATE SINK copied FROM stock INTO '" + shop.url("reports") + "'");
+        shop.reports.await("TABLE stock", List.of("1", "2"));
+        String connector = "/connectors/" + shown("SINKS", "copied").split("\\|", -1)[2];
+        assertThatThrownBy(() -> node.send("DELETE", connector, null)).hasMessageContaining("SQL sink copied");
+
+        shop.reports.run("DROP TABLE stock; CREATE TABLE stock (id int PRIMARY KEY)");
+        shop.reports.await("TABLE stock", List.of("1", "2"));
+        await(() -> shown("SINKS", "copied"), "|0|0|0|null");
+
+        node.send("PUT", connector + "/stop", null);
+        await(this::findings, "sink copied: its connector");
+        sql.run("INSERT INTO stock VALUES (3), (4), (5)");
+        await(() -> shown("SINKS", "copied"), "|3|0|0|");
+        sql.run("DROP TABLE stock CASCADE");
+    }
+
+    @Test
+    void badRowsAreReportedUntilTheyAreCorrected() throws Exception {
+        sql.run("CREATE TABLE sales (units int)");
+        sql.run("INSERT INTO sales VALUES (0), (1)");
+        sql.run("CREATE MATERIALIZED VIEW prices AS SELECT 6 / units FROM sales");
+        assertThat(sql.notices("SELECT * FROM prices a, prices b")).containsOnlyOnce("lacks 1 bad rows");
+        await(this::findings, "materialized view prices: it lacks 1 bad rows");
+        assertThat(node.meter("millrace_sql_bad_rows{kind=\"materialized view\",name=\"prices\"}"))
+                .isOne();
+
+        sql.run("UPDATE sales SET units = 2");
+        await(() -> "<" + sql.notices("TABLE prices") + ">", "<>");
+        sql.run("DROP TABLE sales CASCADE");
+    }
+
+    @Test
+    void aDeclarationIsCheckedAndMalformedRecordsCanBeSkipped() throws Exception {
+        produce("logins", "{\"userId\": 7, \"at\": 1798235700, \"n\": \"many\", \"aB\": 1, \"Ab\": 2}");
+        assertThat(sql.notices(
+                        "CREATE SOURCE seen (userId int, at timestamptz, n int, ab int, typo int) FROM TOPIC 'logins'"))
+                .contains("at has a time in early 1970", "n cannot be read", "\"aB\" or \"Ab\"", "typo is NULL")
+                .doesNotContain("userid");
+        produce("logins", "garbage", "{\"userid\": 8, \"USERID\": 0}", "{\"UserId\": 0, \"USERID\": 0}");
+
+        sql.assertFails("SELECT userId FROM seen", "22P02");
+        sql.run("SET skip_bad_rows = on");
+        assertThat(sql.run("SELECT userId FROM seen")).containsExactly("7", "8");
+        assertThat(sql.notices("SELECT userId FROM seen")).contains("logins-0@1");
+        sql.run("RESET skip_bad_rows");
+    }
+
+    @Test
+    void aViewWhoseInputLostRecordsStops() throws Exception {
+        produce("ticks", "{}");
+        sql.run("CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM ticks");
+        Map<String, Object> settings = Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", "ticks");
+        // The open transaction keeps the view from reading the records.
+        try (var open = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                Admin admin = Admin.create(settings)) {
+            open.initTransactions();
+            open.beginTransaction();
+            open.send(new ProducerRecord<>("ticks", 0, null, "{}")).get();
+            produce("ticks", "{}", "{}");
+            admin.deleteRecords(Map.of(new TopicPartition("ticks", 0), RecordsToDelete.beforeOffset(3)))
+                    .all()
+                    .get();
+            open.commitTransaction();
+        }
+
+        await(() -> shown("MATERIALIZED VIEWS", "counted"), "offsets 1 to 2 of ticks-0 were deleted");
+        assertThat(sql.run("TABLE counted")).containsExactly("1");
+        sql.run("DROP MATERIALIZED VIEW counted");
+    }
+
+    private void produce(String topic, String... values) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", node.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            for (String value : values) {
+                producer.send(new ProducerRecord<>(topic, 0, null, value)).get();
+            }
+        }
+    }
+
+    private String shown(String kind, String name) throws SQLException {
+        return sql.run("SHOW " + kind).stream()
+                .filter(row -> row.startsWith(name + "|"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String findings() throws Exception {
+        return node.get("/status")
+                .get("health")
+                .valueStream()
+                .map(finding ->
+                        finding.get("kind").asText() + " " + finding.get("name").asText() + ": "
+                                + finding.get("detail").asText())
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static void await(Callable<String> actual, String expected) throws Exception {
+        long deadline = System.nanoTime() + SqlConnection.LIMIT.toNanos();
+        for (String text = actual.call(); !text.contains(expected); text = actual.call()) {
+            if (System.nanoTime() > deadline) {
+                assertThat(text).contains(expected);
+            }
+            Pause.betweenStatusRequests();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.millrace.sql.backend;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.operator.Problems;
+import io.millrace.sql.platform.LocalRest;
+import io.millrace.sql.platform.PartitionReader;
+import io.millrace.sql.platform.Topics;
+import io.millrace.sql.type.Secrets;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The condition of a source, materialized view or sink.
+ *
+ * @param problem why it is stopped or incomplete; empty if it is not. It quotes neither rows nor settings
+ */
+record ObjectStatus(
+        CatalogEntry entry,
+        String state,
+        long lag,
+        Problems rows,
+        String jobError,
+        String connectorError,
+        String problem) {
+    private static final String RUNNING = "RUNNING";
+    private static final Set<String> STOPPED = Set.of("FAILED", "WAITING", "PAUSED", "STOPPED", "MISSING");
+
+    static ObjectStatus read(Resources resources, CatalogEntry entry) {
+        String worker = entry.workerName();
+        LocalRest.Status connector =
+                entry.hasConnector() ? resources.rest.connectorStatus(worker) : new LocalRest.Status(RUNNING, "");
+        JsonNode job = entry.dataflow() == null
+                ? MissingNode.getInstance()
+                : resources.rest.get("jobs", worker).orElse(MissingNode.getInstance());
+        String jobState = job.path("state").asText(entry.dataflow() == null ? RUNNING : "MISSING");
+        long lag = job.path("lag").asLong();
+        if (entry.dataflow() != null && entry.hasConnector()) {
+            lag += unwritten(resources.topics, entry);
+        }
+        String state = jobState.equals(RUNNING) ? connector.state() : jobState;
+        String part = jobState.equals(RUNNING) ? "its connector " : "its job ";
+        String problem = resources.databases.problem(entry).orElseGet(() -> {
+            if (STOPPED.contains(state)) {
+                return part + worker + " is " + state
+                        + (state.equals("MISSING") ? "; drop it and create it again" : "");
+            }
+            return connector.detail().isEmpty() ? "" : "its connector " + worker + " keeps failing";
+        });
+        boolean ready = entry.status() == CatalogEntry.Status.READY;
+        return new ObjectStatus(
+                entry,
+                ready ? state : entry.status().name(),
+                lag,
+                rows(resources, entry),
+                job.path("detail").asText(),
+                Secrets.mask(connector.detail()),
+                ready ? problem : "");
+    }
+
+    static Problems rows(Resources resources, CatalogEntry entry) {
+        return entry.dataflow() == null
+                ? Problems.NONE
+                : Listings.problems(resources.topics.committed(entry.workerName()));
+    }
+
+    /** Counts from the first record that the sink's connector has not written, because it does not commit past markers. */
+    private static long unwritten(Topics topics, CatalogEntry sink) {
+        String topic = sink.dataflow().output().topic();
+        if (!topics.exists(topic)) {
+            return 0;
+        }
+        OffsetAndMetadata committed =
+                topics.committed("connect-" + sink.workerName()).get(new TopicPartition(topic, 0));
+        PartitionReader reader =
+                new PartitionReader(topics.reader(topic, 0), committed == null ? 0 : committed.offset());
+        long end = reader.stableOffset();
+        var first = reader.next(end, new Cancellation());
+        return first == null ? 0 : Math.max(1, end - 1 - first.offset());
+    }
+
+    /** Returns what a reader of the object must know; empty if it is healthy. */
+    Optional<String> finding() {
+        return problem.isEmpty() ? badRows(rows) : Optional.of(problem);
+    }
+
+    static Optional<String> badRows(Problems rows) {
+        return rows.badRows() > 0 ? Optional.of("it lacks " + rows.badRows() + " bad rows") : Optional.empty();
+    }
+}
