@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
@@ -175,6 +176,12 @@ public final class CdcSourceTask extends SourceTask {
                 cause = cause.getCause();
             }
             throw new RetriableException("cannot read changes from " + CaptureConfig.address(properties) + ": " + cause.getMessage(), e);
+        } catch (ConnectException e) {
+            if (prepared.published().isEmpty() || !PublicationWatch.isDropped(prepared)) {
+                throw e;
+            }
+            running.requestRestart();
+            return null;
         }
         stall.onPoll(changes != null && !changes.isEmpty(), System.nanoTime() / 1_000_000, CaptureConfig.address(properties));
         // The runtime takes null for "nothing yet"; Debezium says it with an empty list.

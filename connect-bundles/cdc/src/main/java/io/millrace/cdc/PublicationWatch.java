@@ -37,6 +37,17 @@ final class PublicationWatch {
         }
     }
 
+    /** Before PostgreSQL 18, a dropped publication also ends the stream. False if the server does not answer. */
+    static boolean isDropped(Preparation.Prepared prepared) {
+        try (Sql sql = CaptureConfig.connect(prepared.debezium())) {
+            return !Publication.of(sql, prepared.debezium().get("publication.name"))
+                    .state()
+                    .exists();
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+
     private static void check(RunningCapture running, Preparation.Prepared prepared) {
         Map<String, String> properties = prepared.debezium();
         String name = properties.get("publication.name");
