@@ -36,6 +36,8 @@ public record SourceDatabase(Database database) {
     /** The first version whose pgoutput passes on logical decoding messages. */
     private static final int MIN_VERSION = 14;
 
+    private static final int MAX_SCALE = 1000;
+
     /** By default a snapshot buffers some 20,000 rows, which leave views no room on a smaller heap. */
     private static final long SMALL_HEAP_BYTES = 400L << 20;
 
@@ -135,8 +137,7 @@ public record SourceDatabase(Database database) {
                     ? Optional.of(SqlType.TEXT)
                     : SqlType.ofOid(base.oid())
                             .filter(SourceDatabase::isCaptured)
-                            .map(known ->
-                                    known.is(SqlType.Kind.INTERVAL) ? known : known.withModifier(base.modifier()));
+                            .map(known -> withModifier(known, base.modifier()));
             String label =
                     "column " + table.name + "." + name + " (" + column.type().sql() + ")";
             if (type.isEmpty()
@@ -166,6 +167,12 @@ public record SourceDatabase(Database database) {
             }
         }
         return table;
+    }
+
+    /** Millrace has neither the fields of an interval nor a negative scale. The values are the same without them. */
+    private static SqlType withModifier(SqlType type, int modifier) {
+        SqlType modified = type.withModifier(modifier);
+        return type.is(SqlType.Kind.INTERVAL) || modified.scale() > MAX_SCALE ? type : modified;
     }
 
     private static boolean isCaptured(SqlType type) {

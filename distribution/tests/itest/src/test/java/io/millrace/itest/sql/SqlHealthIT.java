@@ -52,6 +52,7 @@ class SqlHealthIT {
             new Migration("int", "DROP TABLE @; CREATE TABLE @ (id int PRIMARY KEY, v int)", "dropped or replaced"),
             new Migration("int", "ALTER TABLE @ ALTER v TYPE bigint, ADD w int; UPDATE @ SET v = 2", ""),
             new Migration("real", "ALTER TABLE @ RENAME unread TO w; UPDATE @ SET v = 0.1", ""),
+            new Migration("numeric(5, -2)", "UPDATE @ SET v = 1234", ""),
             new Migration("int", "ALTER TABLE @ DROP v, ADD v int", ""));
 
     private SqlShop shop;
