@@ -28,6 +28,8 @@ final class Resources implements Host, AutoCloseable {
 
     /** State beyond this part of the heap goes to disk. */
     private static final int HEAP_DIVISOR = 4;
+    /** Of a smaller heap, the node and the buffers of a job leave only half as much. */
+    private static final long SMALL_HEAP_BYTES = 192L << 20;
 
     final Node node;
     final Topics topics;
@@ -46,9 +48,10 @@ final class Resources implements Host, AutoCloseable {
         rest = new LocalRest(node);
         catalog = new CatalogTopic(node);
         databases = new DatabaseWatch(rest);
+        long heap = Runtime.getRuntime().maxMemory();
         space = new StateSpace(
                 NodeConfig.of(context).data().resolve("sql/state"),
-                Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+                heap / HEAP_DIVISOR / (heap < SMALL_HEAP_BYTES ? 2 : 1));
     }
 
     FlowProgram define(String job, Map<String, String> config) {

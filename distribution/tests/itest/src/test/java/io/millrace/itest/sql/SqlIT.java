@@ -241,7 +241,9 @@ class SqlIT {
         try (Millrace node = start(smallHeap);
                 SqlConnection sql = connect(node)) {
             sql.run("CREATE SOURCE shop FROM '" + shop.url("shop") + "'");
-            sql.run("CREATE MATERIALIZED VIEW sizes AS " + query);
+            assertThat(sql.notices("CREATE MATERIALIZED VIEW sizes AS " + query))
+                    .as(node::output)
+                    .isEmpty();
             assertThat(sql.run("TABLE sizes")).isEqualTo(shop.source.run(query));
             try (Stream<Path> files = Files.walk(directory.resolve("data/sql/state"))) {
                 assertThat(files).anyMatch(file -> file.toString().endsWith(".sst"));
