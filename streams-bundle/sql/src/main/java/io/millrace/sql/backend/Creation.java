@@ -220,7 +220,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                     List.of(new CatalogEntry.Member(relation, format)),
                     create.dependencies());
             if (waits) {
-                new Flush(resources, execution).created(create.name());
+                new Flush(resources, permissions, execution).created(create.name());
             }
         }
         return Result.done("CREATE MATERIALIZED VIEW");

@@ -114,6 +114,13 @@ final class DatabaseWatch {
                 .or(() -> Optional.ofNullable(observations.get(entry.id())).flatMap(Observation::problem));
     }
 
+    /** Whether a source's problem concerns only the readers of one table, which have their own. */
+    boolean isAboutOneTable(CatalogEntry source, String problem) {
+        return Stream.ofNullable(observations.get(source.id()))
+                .flatMap(observation -> observation.drift.values().stream())
+                .anyMatch(drift -> problem.equals(drift.ofTable()));
+    }
+
     /** Returns why the dataflow must not read on. */
     Optional<String> drift(Dataflow dataflow) {
         return dataflow.reads()

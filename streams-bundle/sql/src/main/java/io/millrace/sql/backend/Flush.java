@@ -38,7 +38,7 @@ import org.apache.kafka.common.record.internal.Record;
  * Waits until everything that was committed before it is in the views. It follows the data: from each database to its
  * topics, and then through each stage of each job, whose committed offsets must reach the end of its inputs.
  */
-record Flush(Resources resources, Execution execution) {
+record Flush(Resources resources, Permissions permissions, Execution execution) {
 
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_PAUSE_MILLIS = 50;
@@ -46,7 +46,7 @@ record Flush(Resources resources, Execution execution) {
     /** A job or connector that starts, or waits for a topic that was just created, is reported as missing or waiting at first. */
     private static final int FAILED_CHECKS = 5;
 
-    Result all(Permissions permissions) {
+    Result all() {
         Catalog catalog = resources.catalog.read();
         List<CatalogEntry> readable = catalog.all().stream()
                 .filter(entry -> entry.status() == CatalogEntry.Status.READY && Listings.mayRead(permissions, entry))
@@ -207,8 +207,11 @@ record Flush(Resources resources, Execution execution) {
         }
     }
 
-    private static SqlException stuck(CatalogEntry entry, String reason) {
+    /** The reason may name tables and columns of the input. */
+    private SqlException stuck(CatalogEntry entry, String reason) {
         return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
-                entry.describe() + " does not advance, because " + reason);
+                Listings.seesInput(permissions, entry)
+                        ? entry.describe() + " does not advance, because " + reason
+                        : "a view does not advance, because it or one of its inputs has stopped");
     }
 }

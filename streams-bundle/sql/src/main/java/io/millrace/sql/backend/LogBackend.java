@@ -102,7 +102,7 @@ final class LogBackend implements Backend {
                 Result.done("UPDATE " + writer(update.table(), false).write(update.plan(), true, true, execution));
             case Command.Delete delete ->
                 Result.done("DELETE " + writer(delete.table(), false).write(delete.plan(), true, false, execution));
-            case Command.Flush _ -> new Flush(resources, execution).all(permissions);
+            case Command.Flush _ -> new Flush(resources, permissions, execution).all();
             case Command.Subscribe subscribe ->
                 Result.rows(
                         describe(command),

@@ -44,13 +44,15 @@ record ObjectStatus(
         }
         String state = jobState.equals(RUNNING) ? connector.state() : jobState;
         String part = jobState.equals(RUNNING) ? "its connector " : "its job ";
-        String problem = resources.databases.problem(entry).orElseGet(() -> {
-            if (STOPPED.contains(state)) {
-                return part + worker + " is " + state
-                        + (state.equals("MISSING") ? "; drop it and create it again" : "");
-            }
-            return connector.detail().isEmpty() ? "" : "its connector " + worker + " keeps failing";
-        });
+        String ofPart = STOPPED.contains(state)
+                ? part + worker + " is " + state + (state.equals("MISSING") ? "; drop it and create it again" : "")
+                : connector.detail().isEmpty() ? "" : "its connector " + worker + " keeps failing";
+        // A change in a database explains why a view or sink has stopped, but affects only some tables of a source.
+        String problem = resources
+                .databases
+                .problem(entry)
+                .filter(_ -> entry.dataflow() != null || ofPart.isEmpty())
+                .orElse(ofPart);
         boolean ready = entry.status() == CatalogEntry.Status.READY;
         return new ObjectStatus(
                 entry,

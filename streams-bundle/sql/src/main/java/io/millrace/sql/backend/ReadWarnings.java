@@ -37,6 +37,7 @@ final class ReadWarnings {
                 .flatMap(entry -> resources
                         .health
                         .finding(entry)
+                        .filter(finding -> !resources.databases.isAboutOneTable(entry, finding))
                         .map(finding -> Listings.seesInput(permissions, entry)
                                 ? entry.describe() + ": " + finding
                                 : "it or one of its inputs has stopped or lacks rows")

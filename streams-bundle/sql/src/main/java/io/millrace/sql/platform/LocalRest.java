@@ -9,6 +9,7 @@ import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
 import io.millrace.sql.dataflow.StoredJson;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.io.ByteArrayInputStream;
 import java.util.Comparator;
@@ -44,9 +45,21 @@ public record LocalRest(Node node) {
     /** Makes a sink connector write all records again, with these changes of its settings. Can be repeated. */
     public void rewindConnector(String name, Supplier<Map<String, String>> whileStopped) {
         call("PUT", null, "connectors", name, "stop");
-        call("DELETE", null, "connectors", name, "offsets");
+        if (!Node.eventually(() -> tryToResetOffsets(name))) {
+            call("DELETE", null, "connectors", name, "offsets");
+        }
         patchConnector(name, whileStopped.get());
         call("PUT", null, "connectors", name, "resume");
+    }
+
+    /** Fails until the connector's tasks have stopped and left their group. */
+    private boolean tryToResetOffsets(String name) {
+        try {
+            call("DELETE", null, "connectors", name, "offsets");
+            return true;
+        } catch (SqlException _) {
+            return false;
+        }
     }
 
     public void patchConnector(String name, Map<String, String> changes) {

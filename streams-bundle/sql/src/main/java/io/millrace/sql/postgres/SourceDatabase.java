@@ -36,7 +36,7 @@ public record SourceDatabase(Database database) {
     /** The first version whose pgoutput passes on logical decoding messages. */
     private static final int MIN_VERSION = 14;
 
-    private static final int MAX_SCALE = 1000;
+    private static final int MAX_DIGITS = 1000;
 
     /** By default a snapshot buffers some 20,000 rows, which leave views no room on a smaller heap. */
     private static final long SMALL_HEAP_BYTES = 400L << 20;
@@ -172,7 +172,10 @@ public record SourceDatabase(Database database) {
     /** Millrace has neither the fields of an interval nor a negative scale. The values are the same without them. */
     private static SqlType withModifier(SqlType type, int modifier) {
         SqlType modified = type.withModifier(modifier);
-        return type.is(SqlType.Kind.INTERVAL) || modified.scale() > MAX_SCALE ? type : modified;
+        if (modified.scale() > MAX_DIGITS) {
+            return new SqlType(type.kind(), type.array(), MAX_DIGITS, 0);
+        }
+        return type.is(SqlType.Kind.INTERVAL) ? type : modified;
     }
 
     private static boolean isCaptured(SqlType type) {

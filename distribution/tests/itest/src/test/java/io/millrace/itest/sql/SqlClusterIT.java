@@ -118,6 +118,9 @@ class SqlClusterIT {
             shop.change(random, 200);
             views.change(first.sql);
             assertExact(shop, views, first.sql);
+            shop.reports.run(
+                    "CREATE TABLE empty (LIKE revenue INCLUDING ALL); DROP TABLE revenue; ALTER TABLE empty RENAME TO revenue");
+            shop.assertRevenueIsExact(first.sql);
             shop.assertDropLeavesNothing(first.sql);
         }
     }

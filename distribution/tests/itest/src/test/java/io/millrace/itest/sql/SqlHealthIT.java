@@ -111,6 +111,7 @@ class SqlHealthIT {
                         .containsExactly("1|1");
             }
         }
+        assertThat(sql.notices("TABLE db.customers")).doesNotContain("table db.t");
         assertThat(sql.notices("TABLE above")).contains("materialized view t0");
         assertThat(shop.reports.run("TABLE kept")).containsExactly("1|1");
         sql.assertFails("FLUSH", "55000");
