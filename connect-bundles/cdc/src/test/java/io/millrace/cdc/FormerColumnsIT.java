@@ -2,7 +2,9 @@ package io.millrace.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +37,33 @@ class FormerColumnsIT {
                     .getStruct("after");
             assertThat(row.schema().fields().stream().map(row::get))
                     .containsExactly(2, "(\"Main Street\",12)", "0010", 7);
+        }
+    }
+
+    /** A second connection could deadlock with the locks of the first. */
+    @Test
+    void aChangedTableIsReadWithoutAnotherConnection() throws Exception {
+        Server.run(
+                "CREATE ROLE former SUPERUSER LOGIN",
+                "CREATE TABLE former (id int PRIMARY KEY)",
+                "INSERT INTO former VALUES (1)");
+        try (Capture capture = Capture.of("former", "public.former")
+                .with(Map.of("database.url", Server.url("former")))
+                .start()) {
+            capture.take("former.public.former", 1);
+            Server.run("INSERT INTO former VALUES (2)");
+            capture.take("former.public.former", 1);
+            try {
+                Server.run(
+                        "ALTER ROLE former NOLOGIN",
+                        "ALTER TABLE former ADD bits varbit",
+                        "INSERT INTO former VALUES (3, '01')");
+                assertThat(capture.take("former.public.former", 1).getFirst().value())
+                        .asString()
+                        .contains("bits=01");
+            } finally {
+                Server.run("ALTER ROLE former LOGIN");
+            }
         }
     }
 }

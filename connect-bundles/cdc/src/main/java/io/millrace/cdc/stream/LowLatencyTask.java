@@ -14,6 +14,7 @@ import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.spi.OffsetContext;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.pipeline.spi.Partition;
+import io.millrace.cdc.type.MetadataConnection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Set;
@@ -60,8 +61,10 @@ public final class LowLatencyTask extends PostgresConnectorTask {
     @Override
     protected ReplicationConnection buildReplicationConnection(
             PostgresConnection metadata, PostgresSchema schema, PostgresConnectorConfig config) throws SQLException {
-        return new LowLatencyConnection(
-                super.buildReplicationConnection(metadata, schema, config), stream -> signals.accept(stream));
+        return new LowLatencyConnection(super.buildReplicationConnection(metadata, schema, config), stream -> {
+            MetadataConnection.set(metadata);
+            signals.accept(stream);
+        });
     }
 
     private static long lastReceivedLsn(ReplicationStream stream) {

@@ -52,7 +52,7 @@ final class TextColumns {
         String table = column.dataCollection();
         if (!nested.containsKey(table) || !asked.computeIfAbsent(table, _ -> new HashSet<>()).add(column.name())) {
             try {
-                Sql sql = new Sql(database.connection());
+                Sql sql = new Sql(MetadataConnection.orElse(database).connection());
                 // An OID has no sign; Debezium keeps its 32 bits in an int.
                 withAForm = Set.copyOf(sql.list(WITH_A_FORM, row -> (int) row.getLong(1), KNOWN, KNOWN_ALONE, KNOWN));
                 nested = new HashMap<>();
