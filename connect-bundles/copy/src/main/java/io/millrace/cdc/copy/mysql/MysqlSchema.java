@@ -144,6 +144,7 @@ public final class MysqlSchema implements SchemaCopy {
         return design(plans, true);
     }
 
+    /** @param created whether the copy exists, and so may keep state in the target */
     private List<StoredObject> design(List<TablePlan> plans, boolean created) throws SQLException {
         omissions.clear();
         if (!fromMysql) {

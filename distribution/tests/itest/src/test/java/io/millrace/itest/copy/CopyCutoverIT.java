@@ -8,6 +8,7 @@ import io.millrace.itest.support.CopiedDatabase;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
 import io.millrace.testing.Suite;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
@@ -97,13 +98,25 @@ class CopyCutoverIT extends CopyFixture {
         }
 
         node.send("PUT", "/connectors/" + source.name() + "/pause", null);
-        awaitState("paused");
+        await(this::taskStates, "[PAUSED, PAUSED]");
         assertThat(copy("cutover", source.name()).output()).contains("is paused", "the cutover was canceled");
+        await(() -> status().at("/operation/error").asText(), "the cutover was canceled");
         node.send("PUT", "/connectors/" + source.name() + "/resume", null);
         source.run("UPDATE t SET v = 5");
         awaitRows("SELECT v FROM t", "5");
         assertThat(copy("cancel", source.name()).output()).contains("is not running a verify or a cutover");
         assertCleanCutover();
+    }
+
+    private String taskStates() {
+        try {
+            return node.get("/connectors/" + source.name() + "/status")
+                    .get("tasks")
+                    .findValuesAsText("state")
+                    .toString();
+        } catch (IOException | InterruptedException e) {
+            return e.toString();
+        }
     }
 
     @Test
