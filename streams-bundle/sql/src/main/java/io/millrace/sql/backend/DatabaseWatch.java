@@ -30,6 +30,9 @@ final class DatabaseWatch {
     /** In a warning of the CDC connector, this follows the cause of deletes that it has missed. */
     private static final String MISSED_DELETES = "; the server logs no deletes";
 
+    /** A single check can fail because a connector is restarting or moving. */
+    private static final int MAX_FAILURES = 2;
+
     /** @param drift by topic */
     private record Observation(Map<String, SchemaDrift> drift, Optional<String> problem) {}
 
@@ -37,11 +40,14 @@ final class DatabaseWatch {
     /** By the id of the source or sink. */
     private final Map<String, Observation> observations = new ConcurrentHashMap<>();
 
+    /** Consecutive failed checks, by the same id. */
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
     DatabaseWatch(LocalRest rest) {
         this.rest = rest;
     }
 
-    /** Keeps the last result if the database does not answer, which its connector reports. */
+    /** Keeps the last result if the database does not answer. */
     void check(CatalogEntry entry) {
         try {
             rest.get("connectors", entry.workerName(), "config").ifPresent(config -> {
@@ -51,9 +57,17 @@ final class DatabaseWatch {
                     observations.put(entry.id(), new Observation(Map.of(), checkSink(entry, config)));
                 }
             });
+            failures.remove(entry.id());
         } catch (SqlException e) {
-            LOG.debug("cannot check the database of {}: {}", entry.describe(), Secrets.mask(e.getMessage()));
+            if (failures.merge(entry.id(), 1, Integer::sum) == MAX_FAILURES) {
+                LOG.warn("cannot check the database of {}: {}", entry.describe(), Secrets.mask(e.getMessage()));
+            }
         }
+    }
+
+    /** A connector that is idle, or has an older connection, does not report this. */
+    boolean isUnchecked(CatalogEntry entry) {
+        return failures.getOrDefault(entry.id(), 0) >= MAX_FAILURES;
     }
 
     private void checkSource(CatalogEntry source, JsonNode config) {
@@ -105,7 +119,9 @@ final class DatabaseWatch {
     }
 
     void forgetAllExcept(Catalog catalog) {
-        observations.keySet().retainAll(Exprs.map(catalog.all(), CatalogEntry::id));
+        List<String> ids = Exprs.map(catalog.all(), CatalogEntry::id);
+        observations.keySet().retainAll(ids);
+        failures.keySet().retainAll(ids);
     }
 
     Optional<String> problem(CatalogEntry entry) {

@@ -53,6 +53,9 @@ record ObjectStatus(
                 .problem(entry)
                 .filter(_ -> entry.dataflow() != null || ofPart.isEmpty())
                 .orElse(ofPart);
+        if (problem.isEmpty() && resources.databases.isUnchecked(entry)) {
+            problem = "its database cannot be checked; the node's log has the reason";
+        }
         boolean ready = entry.status() == CatalogEntry.Status.READY;
         return new ObjectStatus(
                 entry,

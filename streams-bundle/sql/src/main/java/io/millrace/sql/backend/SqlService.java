@@ -25,6 +25,7 @@ public final class SqlService implements Backend.Factory, FlowHost, HealthCheck,
     private final BundleContext context;
     private Resources resources;
     private Future<?> lookup;
+    private boolean closed;
 
     public SqlService(BundleContext context) {
         this.context = context;
@@ -32,6 +33,9 @@ public final class SqlService implements Backend.Factory, FlowHost, HealthCheck,
 
     private synchronized Resources resources() {
         if (resources == null) {
+            if (closed) {
+                throw new IllegalStateException("the SQL service has stopped");
+            }
             resources = new Resources(context);
             resources.health.start();
         }
@@ -87,6 +91,7 @@ public final class SqlService implements Backend.Factory, FlowHost, HealthCheck,
 
     @Override
     public synchronized void close() {
+        closed = true;
         if (resources != null) {
             resources.close();
         }

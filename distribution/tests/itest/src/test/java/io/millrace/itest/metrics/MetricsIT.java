@@ -139,8 +139,8 @@ class MetricsIT {
         String expressions = String.join("\n", alerts(Files.readString(docs.resolve("metrics.md"))));
         Set<String> there = scrape().keySet().stream().map(name -> name.replaceFirst("\\{.*", "")).collect(Collectors.toSet());
         Set<String> missing = METRIC.matcher(expressions + Files.readString(docs.resolve("grafana-millrace.json"))).results().map(MatchResult::group)
-                // There is no job here.
-                .filter(name -> !name.startsWith("millrace_stream_") && !there.contains(name)).collect(Collectors.toCollection(TreeSet::new));
+                // There is no job and no SQL view here.
+                .filter(name -> !name.startsWith("millrace_stream_") && !name.equals("millrace_sql_healthy") && !there.contains(name)).collect(Collectors.toCollection(TreeSet::new));
         assertThat(missing).isEmpty();
         assertThat(METRIC.matcher(expressions).results().count()).isGreaterThan(10);
     }

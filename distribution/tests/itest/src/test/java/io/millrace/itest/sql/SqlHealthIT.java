@@ -131,6 +131,14 @@ class SqlHealthIT {
         shop.reports.await("TABLE stock", List.of("1", "2"));
         await(() -> shown("SINKS", "copied"), "|0|0|0|null");
 
+        shop.source.run("ALTER DATABASE reports ALLOW_CONNECTIONS false");
+        try {
+            await(this::findings, "sink copied: its database cannot be checked");
+        } finally {
+            shop.source.run("ALTER DATABASE reports ALLOW_CONNECTIONS true");
+        }
+        await(() -> shown("SINKS", "copied"), "|0|0|0|null");
+
         node.send("PUT", connector + "/stop", null);
         await(this::findings, "sink copied: its connector");
         sql.run("INSERT INTO stock VALUES (3), (4), (5)");
@@ -148,7 +156,11 @@ class SqlHealthIT {
         assertThat(node.meter("millrace_sql_bad_rows{kind=\"materialized view\",name=\"prices\"}"))
                 .isOne();
 
+        String healthy = "millrace_sql_healthy{kind=\"materialized view\",name=\"prices\"}";
+        assertThat(node.meter(healthy)).isZero();
+
         sql.run("UPDATE sales SET units = 2");
+        await(() -> String.valueOf(node.meter(healthy)), "1.0");
         await(() -> "<" + sql.notices("TABLE prices") + ">", "<>");
         sql.run("DROP TABLE sales CASCADE");
     }
