@@ -44,25 +44,27 @@ class FormerColumnsIT {
     @Test
     void aChangedTableIsReadWithoutAnotherConnection() throws Exception {
         Server.run(
-                "CREATE ROLE former SUPERUSER LOGIN",
-                "CREATE TABLE former (id int PRIMARY KEY)",
-                "INSERT INTO former VALUES (1)");
-        try (Capture capture = Capture.of("former", "public.former")
-                .with(Map.of("database.url", Server.url("former")))
+                "CREATE ROLE former_login SUPERUSER LOGIN",
+                "CREATE TABLE former_login (id int PRIMARY KEY)",
+                "INSERT INTO former_login VALUES (1)");
+        try (Capture capture = Capture.of("former_login", "public.former_login")
+                .with(Map.of("database.url", Server.url("former_login")))
                 .start()) {
-            capture.take("former.public.former", 1);
-            Server.run("INSERT INTO former VALUES (2)");
-            capture.take("former.public.former", 1);
+            capture.take("former_login.public.former_login", 1);
+            Server.run("INSERT INTO former_login VALUES (2)");
+            capture.take("former_login.public.former_login", 1);
             try {
                 Server.run(
-                        "ALTER ROLE former NOLOGIN",
-                        "ALTER TABLE former ADD bits varbit",
-                        "INSERT INTO former VALUES (3, '01')");
-                assertThat(capture.take("former.public.former", 1).getFirst().value())
+                        "ALTER ROLE former_login NOLOGIN",
+                        "ALTER TABLE former_login ADD bits varbit",
+                        "INSERT INTO former_login VALUES (3, '01')");
+                assertThat(capture.take("former_login.public.former_login", 1)
+                                .getFirst()
+                                .value())
                         .asString()
                         .contains("bits=01");
             } finally {
-                Server.run("ALTER ROLE former LOGIN");
+                Server.run("ALTER ROLE former_login LOGIN");
             }
         }
     }
