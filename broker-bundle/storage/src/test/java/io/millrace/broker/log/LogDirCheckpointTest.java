@@ -3,16 +3,16 @@ package io.millrace.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.Origin;
-import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -32,54 +32,42 @@ class LogDirCheckpointTest {
     private static final int FEW = 20;
     private static final int MOST_WRITTEN = 50;
     private static final long JOURNAL_BYTES = 1024 * 1024;
-    private static final int MOST_ROUNDS = 100;
     private static final Duration NEVER = Duration.ofDays(1);
 
     @TempDir
     private Path folder;
     private Path logFolder;
+    private final ManualCommits threads = new ManualCommits();
     private LogStore store;
     private List<SegmentedLog> logs;
     private LogDirCheckpoint checkpoint;
 
     @BeforeEach
-    void open() throws Exception {
-        for (int journal = 0; !hasLargeJournal(); journal++) {
-            if (store != null) {
-                store.close();
-            }
-            logFolder = folder.resolve("logs-" + journal);
-            store = open(logFolder, JOURNAL_BYTES);
-            create(LOGS);
-            // The journal's first file is made in the background, and gives way to one that is large enough; then its logs are synced. One that was made while
-            // some logs had asked, and others not yet, is nearly large enough, and stays.
-            for (int round = 0; round < MOST_ROUNDS && !hasLargeJournal(); round++) {
-                appendToAll("first");
-                checkpoint.run(0);
-            }
-        }
+    void open() {
+        logFolder = folder.resolve("logs");
+        store = open(logFolder, JOURNAL_BYTES);
+        create(LOGS);
+        // The first commit syncs each log and requests the journal's file.
+        appendToAll("first");
+        runCheckpoint();
+        threads.awaitExecutors();
     }
 
-    private boolean hasLargeJournal() throws IOException {
-        if (store == null) {
-            return false;
-        }
-        boolean large = false;
-        try (var files = Files.newDirectoryStream(logFolder, "journal-*")) {
-            for (Path file : files) {
-                if (Files.size(file) < JOURNAL_BYTES / 2) {
-                    return false;
-                }
-                large = true;
-            }
-        } catch (NoSuchFileException goesNow) {
-            return false;
-        }
-        return large;
+    private LogStore open(Path directory, long journalBytes) {
+        return LogStore.open(LogDirs.of(directory), new LogStoreConfig(Map.of(), NEVER, NEVER, NEVER, 0, journalBytes), Clock.systemUTC(), threads);
     }
 
-    private static LogStore open(Path folder, long journalBytes) {
-        return LogStore.open(folder, new LogStoreConfig(Map.of(), NEVER, NEVER, NEVER, 0, journalBytes), Clock.systemUTC());
+    /** Commits when the checkpoint waits, which is after it has requested all logs. */
+    private void runCheckpoint() {
+        FutureTask<Void> run = new FutureTask<>(checkpoint::run, null);
+        Thread thread = Thread.ofPlatform().daemon().start(run);
+        while (!run.isDone() && !Thread.currentThread().isInterrupted()) {
+            if (LockSupport.getBlocker(thread) != null) {
+                logs.getFirst().dir().groupCommit().runPending();
+            }
+            Thread.yield();
+        }
+        assertThat(run).succeedsWithin(Duration.ZERO);
     }
 
     private void create(int count) {
@@ -117,11 +105,11 @@ class LogDirCheckpointTest {
         assertThat(logs).allMatch(LogDirCheckpointTest::isDurable);
         for (int i = 0; i < 3; i++) {
             appendToAll("again");
-            checkpoint.run();
+            runCheckpoint();
             assertThat(logs).allMatch(LogDirCheckpointTest::isDurable).noneMatch(LogDirCheckpointTest::isSynced).noneMatch(LogDirCheckpointTest::isCovered);
         }
         for (int synced = FEW; synced < LOGS + FEW; synced += FEW) {
-            checkpoint.run();
+            runCheckpoint();
             assertThat(count(LogDirCheckpointTest::isSynced)).isEqualTo(Math.min(synced, LOGS));
             assertThat(count(LogDirCheckpointTest::isCovered)).isEqualTo(Math.min(synced, LOGS));
         }
@@ -133,9 +121,9 @@ class LogDirCheckpointTest {
     void whatStandsBesideManyLogsIsWrittenSomeAtATime() {
         appendToAll("again", 4);
         logs.forEach(log -> log.flush().run());
-        checkpoint.run();
+        runCheckpoint();
         assertThat(count(LogDirCheckpointTest::isCovered)).isEqualTo(MOST_WRITTEN);
-        checkpoint.run();
+        runCheckpoint();
         assertThat(logs).allMatch(LogDirCheckpointTest::isCovered);
         store.close();
     }
@@ -145,14 +133,14 @@ class LogDirCheckpointTest {
         appendToAll("small");
         SegmentedLog large = logs.get(7);
         large.append(LogFixture.plain(Compression.NONE, "large ".repeat(FlushPlan.FEW_BYTES)), Origin.CLIENT, 0, false);
-        checkpoint.run();
+        runCheckpoint();
         assertThat(logs).filteredOn(LogDirCheckpointTest::isCovered).containsExactly(large);
         while (count(LogDirCheckpointTest::isSynced) < LOGS) {
-            checkpoint.run();
+            runCheckpoint();
         }
         List<SegmentedLog> few = logs.subList(0, FEW);
         few.forEach(log -> log.append(LogFixture.plain(Compression.NONE, "few"), Origin.CLIENT, 0, false));
-        checkpoint.run();
+        runCheckpoint();
         assertThat(few).allMatch(LogDirCheckpointTest::isCovered);
         store.close();
     }
@@ -161,7 +149,7 @@ class LogDirCheckpointTest {
     void aDeletedLogKeepsNobodyWaiting() {
         appendToAll("again");
         store.delete(logs.get(3).topicPartition());
-        checkpoint.run();
+        runCheckpoint();
         assertThat(logs).filteredOn(SegmentedLog::isOnline).hasSize(LOGS - 1).allMatch(LogDirCheckpointTest::isDurable);
         store.close();
     }
@@ -169,7 +157,8 @@ class LogDirCheckpointTest {
     @Test
     void whatOnlyTheJournalHasIsThereAfterACrash() throws Exception {
         appendToAll("again", 4);
-        checkpoint.run();
+        runCheckpoint();
+        assertThat(logs).allMatch(LogDirCheckpointTest::isDurable).noneMatch(LogDirCheckpointTest::isSynced);
         long[] ends = logs.stream().mapToLong(SegmentedLog::endOffset).toArray();
         Path crashed = folder.resolve("crashed");
         LogFixture.copy(logFolder, crashed);
@@ -195,7 +184,7 @@ class LogDirCheckpointTest {
         store = open(folder.resolve("others"), 0);
         create(LOGS);
         appendToAll("again");
-        checkpoint.run();
+        runCheckpoint();
         assertThat(logs).allMatch(LogDirCheckpointTest::isSynced);
         store.close();
     }
