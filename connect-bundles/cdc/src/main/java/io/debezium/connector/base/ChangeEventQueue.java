@@ -38,12 +38,15 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     private final Supplier<LoggingContext.PreviousContext> loggingContext;
     private final AtomicReference<T> heldBack = new AtomicReference<>();
     private volatile boolean holdsBack;
+    /** Of the streaming thread. */
+    private final List<T> group = new ArrayList<>();
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
     private final Condition taken = lock.newCondition();
     // All guarded by the lock.
     private final QueueProvider<T> events;
+    private final Queue<Integer> groupSizes = new ArrayDeque<>();
     private final Queue<Long> sizes = new ArrayDeque<>();
     private long bytes;
     /** The number of events at which the polling thread must be woken. */
@@ -126,8 +129,22 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
             throw new InterruptedException();
         }
         T next = holdsBack && event != null ? heldBack.getAndSet(event) : event;
-        if (next != null) {
-            put(next);
+        EventGroup open = EventGroup.OPEN.get();
+        if (next != null && open == null) {
+            put(List.of(next));
+        } else if (next != null) {
+            open.queue = this;
+            group.add(next);
+            if (group.size() == EventGroup.MAX_EVENTS) {
+                releaseGroup();
+            }
+        }
+    }
+
+    void releaseGroup() throws InterruptedException {
+        if (!group.isEmpty()) {
+            put(group);
+            group.clear();
         }
     }
 
@@ -135,7 +152,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     public void flushBuffer(Function<T, T> change) throws InterruptedException {
         T last = heldBack.getAndSet(null);
         if (last != null) {
-            put(change.apply(last));
+            put(List.of(change.apply(last)));
         }
     }
 
@@ -151,9 +168,11 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
         return holdsBack;
     }
 
-    private void put(T event) throws InterruptedException {
+    private void put(List<T> together) throws InterruptedException {
         // objectSize() may traverse the whole event, so call it outside the lock.
-        long size = capacityInBytes > 0 ? event.objectSize() : 0;
+        long size = capacityInBytes > 0
+                ? together.stream().mapToLong(Sizeable::objectSize).sum()
+                : 0;
         lock.lock();
         try {
             while (isFull()) {
@@ -164,7 +183,10 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
                     blocked--;
                 }
             }
-            events.enqueue(event);
+            for (T event : together) {
+                events.enqueue(event);
+            }
+            groupSizes.add(together.size());
             if (capacityInBytes > 0) {
                 sizes.add(size);
                 bytes += size;
@@ -222,8 +244,10 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     private List<T> take() throws InterruptedException {
         int count = Math.min(events.size(), batch);
         List<T> polled = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            polled.add(events.poll());
+        while (polled.size() < count) {
+            for (int left = groupSizes.remove(); left > 0; left--) {
+                polled.add(events.poll());
+            }
             if (capacityInBytes > 0) {
                 bytes -= sizes.remove();
             }
@@ -253,7 +277,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
 
     @Override
     public int remainingCapacity() {
-        return capacity - events.size();
+        return Math.max(0, capacity - events.size());
     }
 
     @Override

@@ -1,9 +1,13 @@
 package io.millrace.cdc.stream;
 
+import io.debezium.connector.base.EventGroup;
 import io.debezium.connector.postgresql.connection.Lsn;
+import io.debezium.connector.postgresql.connection.ReplicationMessage;
 import io.debezium.connector.postgresql.connection.ReplicationStream;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
@@ -14,9 +18,16 @@ final class LowLatencyStream implements ReplicationStream {
     private static final int WAIT_MS = 50;
 
     private static final int POLL_INTERVAL_MS = 2;
+    private static final Set<ReplicationMessage.Operation> CHANGES = EnumSet.of(
+            ReplicationMessage.Operation.INSERT,
+            ReplicationMessage.Operation.UPDATE,
+            ReplicationMessage.Operation.DELETE,
+            ReplicationMessage.Operation.TRUNCATE);
 
     private final ReplicationStream stream;
     private final StreamSocket socket;
+    private final EventGroup group = new EventGroup();
+    private Lsn groupLsn;
     private final Consumer<ReplicationStream> betweenMessages;
 
     /**
@@ -32,7 +43,23 @@ final class LowLatencyStream implements ReplicationStream {
     @Override
     public boolean readPending(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
         betweenMessages.accept(stream);
-        return stream.readPending(processor) || awaitData() && stream.readPending(processor);
+        ReplicationMessageProcessor grouping = message -> process(message, processor);
+        return stream.readPending(grouping) || awaitData() && stream.readPending(grouping);
+    }
+
+    /** Within a transaction, only the next message shows that a WAL record has no more events. */
+    private void process(ReplicationMessage message, ReplicationMessageProcessor processor)
+            throws SQLException, InterruptedException {
+        Lsn lsn = stream.lastReceivedLsn();
+        boolean changesRows = CHANGES.contains(message.getOperation());
+        if (!lsn.equals(groupLsn) || message.getOperation() == ReplicationMessage.Operation.COMMIT) {
+            group.end();
+        }
+        if (changesRows) {
+            group.begin();
+            groupLsn = lsn;
+        }
+        processor.process(message);
     }
 
     private boolean awaitData() throws InterruptedException {
