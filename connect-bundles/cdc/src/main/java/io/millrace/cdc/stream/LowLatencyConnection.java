@@ -23,6 +23,7 @@ final class LowLatencyConnection implements ReplicationConnection {
 
     private final ReplicationConnection connection;
     private final Consumer<ReplicationStream> betweenMessages;
+    private ResumeFilter filter;
 
     /** @param betweenMessages runs between two messages, on the streaming thread */
     LowLatencyConnection(ReplicationConnection connection, Consumer<ReplicationStream> betweenMessages) {
@@ -38,7 +39,8 @@ final class LowLatencyConnection implements ReplicationConnection {
     @Override
     public ReplicationStream startStreaming(Lsn from, WalPositionLocator position)
             throws SQLException, InterruptedException {
-        return new LowLatencyStream(connection.startStreaming(from, position), socket(), betweenMessages);
+        filter = filter == null ? new ResumeFilter(position) : filter.next(position);
+        return new LowLatencyStream(connection.startStreaming(from, filter), socket(), betweenMessages);
     }
 
     /** @return null if the user has configured another socket factory */
