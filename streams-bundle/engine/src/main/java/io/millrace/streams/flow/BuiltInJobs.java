@@ -2,6 +2,7 @@ package io.millrace.streams.flow;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 
 /** Creates and deletes the jobs of a {@link FlowHost} on all nodes. An OSGi service. Thread-safe. */
 public interface BuiltInJobs {
@@ -16,4 +17,14 @@ public interface BuiltInJobs {
 
     /** Deletes the job if it exists. It has stopped on this node when this method returns, and stops on others soon. */
     void delete(String name) throws IOException;
+
+    /** Returns the config of a job; empty if this node does not know the job. */
+    default Optional<Map<String, String>> config(String name) {
+        return Optional.empty();
+    }
+
+    /** False during a rolling upgrade from a release without transactional SQL views. */
+    default boolean allNodesSupportEpochs() {
+        return true;
+    }
 }

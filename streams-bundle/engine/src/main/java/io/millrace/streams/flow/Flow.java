@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.TopicPartition;
 
 /** The topology of a job as the engine sees it. Thread-safe. */
 public interface Flow {
@@ -43,6 +44,11 @@ public interface Flow {
      * @throws IllegalArgumentException if topics that must be co-partitioned are not
      */
     Layout layout(ToIntFunction<String> partitions);
+
+    /** Returns the number of the task that reads a partition of a source topic. */
+    default int taskOf(TopicPartition partition) {
+        return partition.partition();
+    }
 
     /** Returns whether a partition of the topic without a committed offset is read from the latest offset. */
     default boolean beginsAtEnd(String topic) {

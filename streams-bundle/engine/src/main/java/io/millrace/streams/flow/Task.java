@@ -72,6 +72,9 @@ public interface Task extends AutoCloseable {
         return false;
     }
 
+    /** Passes an action with which any thread can have {@link #process} called although no record has arrived. */
+    default void useWakeup(Runnable wakeup) {}
+
     /** Returns the latest time for the next call of {@link #tick}, in epoch milliseconds. */
     default long nextTick() {
         return Long.MAX_VALUE;

@@ -1,8 +1,8 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.log.LocalLogs;
-import io.millrace.api.log.LogReader.Isolation;
 import io.millrace.api.log.LogReader;
+import io.millrace.api.log.LogReader.Isolation;
 import io.millrace.streams.checkpoint.Beginning;
 import io.millrace.streams.checkpoint.Checkpoint;
 import io.millrace.streams.checkpoint.CheckpointRecords;
@@ -65,7 +65,7 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
         Map<TopicPartition, Long> offsets = new HashMap<>();
         committed.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         Beginning beginning = Beginning.of(job, inputs(layout, seen, kept.mayGrow() && !committed.isEmpty(), isFirst ? Shard.ALL : share), checkpoint, offsets)
-                .only(partition -> share.contains(partition.partition()));
+                .only(partition -> share.contains(flow.taskOf(partition)));
         Map<TopicPartition, String> metadata = new HashMap<>();
         beginning.positions().forEach((partition, offset) -> {
             OffsetAndMetadata there = committed.get(partition);
@@ -109,12 +109,15 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
     private List<TopicPartition> partitions(Layout layout, Topics seen) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (int i = 0; i < flow.parts().size(); i++) {
-            int tasks = layout.tasks().get(i);
-            for (String topic : flow.parts().get(i).sources()) {
-                IntStream.range(0, Math.min(tasks, seen.partitions(topic))).filter(share::contains).forEach(own -> partitions.add(new TopicPartition(topic, own)));
-            }
+            partitions.addAll(partitions(i, layout, seen, share));
         }
         return partitions;
+    }
+
+    private List<TopicPartition> partitions(int part, Layout layout, Topics seen, Shard shard) {
+        return flow.parts().get(part).sources().stream()
+                .flatMap(topic -> IntStream.range(0, seen.partitions(topic)).mapToObj(number -> new TopicPartition(topic, number)))
+                .filter(partition -> flow.taskOf(partition) < layout.tasks().get(part) && shard.contains(flow.taskOf(partition))).toList();
     }
 
     /** @param positioned whether partitions without a position were never read, as others have one */
@@ -122,19 +125,13 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
         List<Beginning.Input> inputs = new ArrayList<>();
         List<Part> parts = flow.parts();
         for (int i = 0; i < parts.size(); i++) {
-            for (int partition = 0; partition < layout.tasks().get(i); partition++) {
-                if (!looked.contains(partition)) {
-                    continue;
-                }
-                int own = partition;
+            for (TopicPartition partition : partitions(i, layout, seen, looked)) {
                 boolean hasState = !positioned && parts.get(i).changelogs().stream()
-                        .anyMatch(changelog -> reader(changelog, own).endOffset(Isolation.READ_UNCOMMITTED) > 0);
-                parts.get(i).sources().stream().filter(topic -> own < seen.partitions(topic)).forEach(topic -> {
-                    LogReader reader = reader(topic, own);
-                    long end = reader.endOffset(Isolation.READ_UNCOMMITTED);
-                    long start = flow.beginsAtEnd(topic) ? end : reader.startOffset();
-                    inputs.add(new Beginning.Input(new TopicPartition(topic, own), seen.id(topic), start, end, hasState));
-                });
+                        .anyMatch(changelog -> reader(changelog, flow.taskOf(partition)).endOffset(Isolation.READ_UNCOMMITTED) > 0);
+                LogReader reader = reader(partition.topic(), partition.partition());
+                long end = reader.endOffset(Isolation.READ_UNCOMMITTED);
+                long start = flow.beginsAtEnd(partition.topic()) ? end : reader.startOffset();
+                inputs.add(new Beginning.Input(partition, seen.id(partition.topic()), start, end, hasState));
             }
         }
         return inputs;

@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ final class RestJobRegistry implements BuiltInJobs {
 
     private static final byte MAIN_LEVEL = 1;
     private static final byte BUILT_IN_LEVEL = 2;
+    private static final byte EPOCH_LEVEL = 3;
 
     private final Jobs jobs;
     private final JobFiles files;
@@ -124,8 +126,8 @@ final class RestJobRegistry implements BuiltInJobs {
             return;
         }
         int node = nodeId.getAsInt();
-        if (node >= 0 && supportLevel(node) < BUILT_IN_LEVEL) {
-            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {BUILT_IN_LEVEL});
+        if (node >= 0 && supportLevel(node) < EPOCH_LEVEL) {
+            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {EPOCH_LEVEL});
         }
         if (!files.areShared()) {
             Map<String, JobSpec> clusterJobs = clusterJobs();
@@ -180,5 +182,19 @@ final class RestJobRegistry implements BuiltInJobs {
             }
         }
         return clusterJobs;
+    }
+
+    @Override
+    public synchronized boolean allNodesSupportEpochs() {
+        return cluster == null
+                || !cluster.isShared()
+                || cluster.nodes().stream()
+                        .map(ClusterNode::id)
+                        .allMatch(id -> id == nodeId.getAsInt() || supportLevel(id) >= EPOCH_LEVEL);
+    }
+
+    @Override
+    public Optional<Map<String, String>> config(String name) {
+        return Optional.ofNullable(localJobs().get(name)).map(JobSpec::config);
     }
 }

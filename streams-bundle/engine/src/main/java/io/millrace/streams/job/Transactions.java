@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -76,6 +77,14 @@ final class Transactions implements Output, AutoCloseable {
         if (changelog != null) {
             changelog.add(result, key, value);
         }
+    }
+
+    @Override
+    public LongSupplier sendForOffset(String topic, int partition, byte[] key, byte[] value, long timestamp, Iterable<Header> headers) {
+        sent++;
+        begin();
+        Future<RecordMetadata> result = producer.send(new ProducerRecord<>(topic, partition, timestamp, key, value, headers));
+        return () -> result.resultNow().offset();
     }
 
     /** Tracks the records that are sent to a changelog partition from now on. @param offset the partition's current end */

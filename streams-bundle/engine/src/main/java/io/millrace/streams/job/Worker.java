@@ -80,6 +80,7 @@ final class Worker {
         for (Task task : tasks) {
             state.restore(task);
             task.begin(ready.metadata());
+            task.useWakeup(signals::release);
         }
         calls.open(tasks);
         restored = !stopping;
