@@ -1,8 +1,11 @@
 package io.millrace.jdbc;
 
+import io.millrace.database.event.CommitMarker;
 import io.millrace.database.plugin.Drivers;
 import io.millrace.jdbc.driver.DriverPlugins;
 import io.millrace.jdbc.sink.SinkPipeline;
+import io.millrace.jdbc.sink.SinkWriter;
+import io.millrace.jdbc.sink.TransactionalWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +21,17 @@ import org.apache.kafka.connect.sink.SinkTask;
 /** Writes what it is given into the connector's tables. */
 public final class JdbcSinkTask extends SinkTask {
 
-    private SinkPipeline writing;
+    private SinkWriter writing;
     private DriverPlugins drivers = DriverPlugins.NONE;
     private ToIntFunction<String> partitionCounts = this::assignedPartitions;
     private ToLongBiFunction<String, Integer> endOffsets = (_, _) -> Long.MAX_VALUE;
+    private ToLongBiFunction<String, Integer> positions = (_, _) -> Long.MAX_VALUE;
 
     @Override
     public void start(Map<String, String> properties) {
-        writing = new SinkPipeline(properties, context, TopicIds::id, endOffsets, drivers, partitionCounts);
+        writing = Boolean.parseBoolean(properties.get(CommitMarker.SETTING))
+                ? new TransactionalWriter(properties, context, drivers, new TransactionalWriter.Log(TopicIds::id, endOffsets, positions))
+                : new SinkPipeline(properties, context, TopicIds::id, endOffsets, drivers, partitionCounts);
     }
 
     @Override
@@ -41,7 +47,7 @@ public final class JdbcSinkTask extends SinkTask {
     /** What was taken and is not in the tables yet must be given again after a crash. */
     @Override
     public Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        return writing.flush() ? offsets : Map.of();
+        return writing.preCommit(offsets);
     }
 
     @Override
@@ -75,6 +81,11 @@ public final class JdbcSinkTask extends SinkTask {
     /** Called by Millrace before the start. */
     public void useEndOffsets(ToLongBiFunction<String, Integer> ends) {
         endOffsets = ends;
+    }
+
+    /** Called by Millrace before the start. */
+    public void usePositions(ToLongBiFunction<String, Integer> next) {
+        positions = next;
     }
 
     /** The best that another runtime can tell. */

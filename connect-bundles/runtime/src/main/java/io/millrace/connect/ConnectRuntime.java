@@ -1,6 +1,7 @@
 package io.millrace.connect;
 
 import io.millrace.api.broker.Broker;
+import io.millrace.api.capture.ConnectorVariables;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
@@ -197,6 +198,7 @@ final class ConnectRuntime implements AutoCloseable {
         register(RecordConverters.class, new PluginConverters(node.catalog(), node.variables(), defaults(), configs::configs, statuses::topics));
         reconcile();
         register(HealthCheck.class, storedFiles);
+        register(ConnectorVariables.class, value -> node.variables().resolve(Map.of("url", value)).values().get("url"));
         // The leader reports all tasks.
         register(HealthCheck.class, () -> leadership.herder() == null && host instanceof TaskHost tasks ? tasks.failingTasks() : List.of());
         LOG.info("connect runtime ready, {} connector(s)", configs.all().size());

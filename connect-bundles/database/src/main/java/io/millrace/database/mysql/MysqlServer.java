@@ -129,4 +129,9 @@ public record MysqlServer(Map<String, String> variables, List<String> grants, St
                 : Duration.ofSeconds((long) (Double.parseDouble(variables.getOrDefault("expire_logs_days", "0"))
                         * Duration.ofDays(1).toSeconds()));
     }
+
+    /** Returns a number that orders the places in one server's binlog. */
+    public static long position(String file, long offset) {
+        return (Long.parseLong(file.substring(file.lastIndexOf('.') + 1)) << Integer.SIZE) + offset;
+    }
 }

@@ -27,16 +27,19 @@ public final class Cluster {
         return ask(broker -> broker.clientSettings("Connector:" + connector), Map.of());
     }
 
-    private static <T> T ask(Function<Broker, T> question, T absent) {
+private static <T> T ask(Function<Broker, T> question, T absent) { return ask(Broker.class, question, absent); }
+
+/** Asks a service of the node. */
+public static <S, T> T ask(Class<S> type, Function<S, T> question, T absent) {
         Bundle bundle = FrameworkUtil.getBundle(Cluster.class);
         BundleContext context = bundle == null ? null : bundle.getBundleContext();
-        ServiceReference<Broker> reference = context == null ? null : context.getServiceReference(Broker.class);
+        ServiceReference<S> reference = context == null ? null : context.getServiceReference(type);
         if (reference == null) {
             return absent;
         }
-        Broker broker = context.getService(reference);
+        S service = context.getService(reference);
         try {
-            return broker == null ? absent : question.apply(broker);
+            return service == null ? absent : question.apply(service);
         } finally {
             context.ungetService(reference);
         }

@@ -1,5 +1,6 @@
 package io.millrace.jdbc.driver;
 
+import io.millrace.database.mysql.MysqlAddress;
 import io.millrace.database.sql.DatabaseUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,9 +22,11 @@ public final class Endpoint {
     /** @param setting the name of the URL setting, for error messages */
     public Endpoint(String setting, String url, String user, String password) {
         this.setting = setting;
-        this.url = url.strip();
-        this.user = user;
-        this.password = password;
+        MysqlAddress mysql =
+                url.strip().matches("(?s)(mariadb|mysql)://.*@.*") ? MysqlAddress.parse(setting, url) : null;
+        this.url = mysql == null ? url.strip() : mysql.jdbcUrl();
+        this.user = mysql == null ? user : mysql.url().user();
+        this.password = mysql == null ? password : mysql.url().password();
     }
 
     public boolean isPostgres() {

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * follows a large one. Large batches are pipelined: one is written while the next is converted, and each is buffered
  * until it is committed. Failures that the records did not cause are retried. Not thread-safe.
  */
-public final class SinkPipeline {
+public final class SinkPipeline implements SinkWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(SinkPipeline.class);
 
@@ -90,16 +91,19 @@ public final class SinkPipeline {
     }
 
     /** Returns warnings for the task's status. */
+    @Override
     public List<String> warnings() {
         return truncations.warnings();
     }
 
     /** Called when partitions are assigned. */
+    @Override
     public void opened(Collection<TopicPartition> partitions) {
         invalidate(partitions);
     }
 
     /** Called after a {@link #flush} when partitions are revoked. Their new owner gets the unwritten records. */
+    @Override
     public void closed(Collection<TopicPartition> partitions) {
         transactions.await();
         for (Batch batch : new Batch[] {inFlight, queued}) {
@@ -124,6 +128,7 @@ public final class SinkPipeline {
      *
      * @throws RetriableException if the same records must be redelivered
      */
+    @Override
     public void put(Collection<SinkRecord> records) {
         if (records.isEmpty()) {
             drain();
@@ -233,6 +238,11 @@ public final class SinkPipeline {
         } catch (SQLException _) {
             disconnect();
         }
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> delivered) {
+        return flush() ? delivered : Map.of();
     }
 
     /** @return whether all buffered records are written; the rest is retried with the next batch */
@@ -403,6 +413,7 @@ public final class SinkPipeline {
     }
 
     /** Discards unwritten records. */
+    @Override
     public void close() {
         transactions.close(connection);
         disconnect();

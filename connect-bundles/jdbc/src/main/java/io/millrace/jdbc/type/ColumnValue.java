@@ -79,10 +79,11 @@ public final class ColumnValue {
         if (value != null && (type.equals(MysqlBytes.GEOMETRY) || type.equals(MysqlBytes.VECTOR))) {
             return MysqlBytes.of(value);
         }
-        // Many databases store booleans as numbers.
-        boolean booleanAsNumber =
-                value instanceof Boolean && (type.endsWith("int") || type.equals("integer") || type.equals("numeric"));
-        Object converted = conversion.convert(booleanAsNumber ? (Object) ((Boolean) value ? 1 : 0) : value, type);
+        // Many databases store booleans as numbers. A SQL sink sends PostgreSQL's text.
+        boolean booleanAsNumber = (value instanceof Boolean || "t".equals(value) || "f".equals(value))
+                && (type.endsWith("int") || type.equals("integer") || type.equals("numeric"));
+        Object converted = conversion.convert(
+                booleanAsNumber ? (Object) (value.equals(true) || value.equals("t") ? 1 : 0) : value, type);
         return switch (converted) {
             case null -> null;
             case Number number

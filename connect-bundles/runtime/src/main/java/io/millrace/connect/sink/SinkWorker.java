@@ -80,6 +80,7 @@ public final class SinkWorker implements WorkerTask {
                 hooks.offerPlugins();
                 hooks.offerPartitionCounts(topic -> consumer.partitionsFor(topic).size());
                 hooks.offerEndOffsets((topic, number) -> consumer.endOffsets(Set.of(new TopicPartition(topic, number))).values().iterator().next());
+                hooks.offerPositions((topic, number) -> consumer.position(new TopicPartition(topic, number)));
                 task.initialize(context);
                 task.start(setup.settings());
                 SinkGroup.join(consumer, setup.config(), assignment);

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
  *       partition count, on the task's thread only.
  *   <li>{@code void useEndOffsets(ToLongBiFunction<String, Integer>)}, before a sink's start: the function asks the
  *       broker for the end offset of a topic's partition, on the task's thread only.
+ *   <li>{@code void usePositions(ToLongBiFunction<String, Integer>)}: likewise for the consumer's position, which also
+ *       moves past transaction markers.
  * </ul>
  *
  * <p>For use by the task's thread.
@@ -62,6 +64,10 @@ public final class TaskHooks {
 
     public void offerEndOffsets(ToLongBiFunction<String, Integer> ends) {
         call(method("useEndOffsets", ToLongBiFunction.class), ends);
+    }
+
+    public void offerPositions(ToLongBiFunction<String, Integer> positions) {
+        call(method("usePositions", ToLongBiFunction.class), positions);
     }
 
     /** Copies the task's warnings into its status and logs the new ones, at most once a second. */
