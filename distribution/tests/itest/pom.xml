@@ -67,6 +67,7 @@
                   <classifier>plugin</classifier><type>tar.gz</type></artifactItem>
                 <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mysql</artifactId><version>${debezium.version}</version>
                   <classifier>plugin</classifier><type>tar.gz</type></artifactItem>
+                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mariadb</artifactId><version>${debezium.version}</version></artifactItem>
                 <artifactItem><groupId>org.mongodb.kafka</groupId><artifactId>mongo-kafka-connect</artifactId><version>2.0.1</version>
                   <classifier>all</classifier></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-test-plugins</artifactId><version>${kafka.api.version}</version></artifactItem>

@@ -1,9 +1,11 @@
 package io.millrace.cdc;
 
 import io.debezium.connector.postgresql.PostgresConnector;
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.database.plugin.Cluster;
 import io.millrace.database.plugin.Drivers;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.Config;
@@ -26,12 +28,14 @@ public final class CdcSourceConnector extends SourceConnector {
 
     private final PostgresConnector debezium = new PostgresConnector();
     private Map<String, String> properties = Map.of();
+    private String url;
     private SlotMonitor watch;
 
     @Override
     public void start(Map<String, String> given) {
         // The server is the task's business, which waits for it where it is away.
         properties = CaptureConfig.toDebezium(given, Cluster.id());
+        url = given.get(CaptureConfig.URL);
         debezium.initialize(context());
         debezium.start(properties);
         watch = CaptureConfig.streams(properties) ? SlotMonitor.start(properties) : null;
@@ -45,7 +49,12 @@ public final class CdcSourceConnector extends SourceConnector {
     /** Logical decoding has one reader per slot: always one task. */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
-        return List.of(properties);
+        Map<String, String> task = new HashMap<>(properties);
+        if (url != null && task.containsKey(CaptureOwner.URL_HAS_VARIABLES)) {
+            task.remove("database.password");
+            task.put(CaptureConfig.URL, url);
+        }
+        return List.of(task);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.cdc;
 
 import io.debezium.connector.postgresql.PostgresConnectorTask;
+import io.millrace.cdc.owned.OwnedCapture;
 import io.millrace.cdc.stream.LowLatencyTask;
 import io.millrace.cdc.type.ColumnConverter;
 import io.millrace.cdc.type.RowRecords;
@@ -47,13 +48,19 @@ public final class CdcSourceTask extends SourceTask {
     private volatile PostgresConnectorTask debezium = new LowLatencyTask(this::checkHistory);
     private volatile RunningCapture running;
     private volatile AddedRows added;
+    /** Null unless a SQL source owns the connector. */
+    private volatile OwnedCapture owner;
     private volatile boolean begun;
     private volatile boolean committed;
 
     /** A server that is away is no failure: {@link #poll} goes on trying for as long as it takes. */
     @Override
     public void start(Map<String, String> given) {
-        properties = given;
+        properties = new HashMap<>(given);
+        String url = properties.remove(CaptureConfig.URL);
+        if (url != null) {
+            CaptureConfig.connection(url).forEach(properties::putIfAbsent);
+        }
         heartbeats = Heartbeats.of(given);
         running = RunningCapture.register(CaptureConfig.name(given).connector());
         try {
@@ -62,6 +69,7 @@ public final class CdcSourceTask extends SourceTask {
             LOG.warn("{}; retrying every {} s", e.getMessage(), PAUSE_SECONDS);
         } catch (RuntimeException e) {
             running.unregister();
+            releaseOwner();
             throw e;
         }
         if (CaptureConfig.streams(given) && "pgoutput".equals(given.get("plugin.name"))) {
@@ -71,7 +79,10 @@ public final class CdcSourceTask extends SourceTask {
 
     private void begin() {
         Map<String, String> partition = Map.of("server", properties.get("topic.prefix"));
-        prepared = Preparation.of(properties, new Position(context.offsetStorageReader().offset(partition)));
+        Position stored = new Position(context.offsetStorageReader().offset(partition));
+        releaseOwner();
+        owner = OwnedCapture.open(properties, !stored.none(), true);
+        prepared = owner == null ? Preparation.of(properties, stored) : Preparation.of(OwnedCapture.withTransactions(owner.settings(properties)), stored, owner.snapshots());
         if (prepared.position().none()) {
             committed = false;
             latest = null;
@@ -125,9 +136,16 @@ public final class CdcSourceTask extends SourceTask {
     @Override
     public List<SourceRecord> poll() throws InterruptedException {
         running.throwIfFailed();
+        if (owner != null && begun && running.isStreaming()) {
+            owner.beforePoll();
+            if (owner.isOutdated()) {
+                running.requestRestart();
+            }
+        }
         List<SourceRecord> polled = next();
+        polled = owner == null || polled == null ? polled : owner.polled(polled);
         // While it is stopped, something may be lacking before these.
-        if (polled == null || stopping.getCount() == 0) {
+        if (polled == null || polled.isEmpty() || stopping.getCount() == 0) {
             return null;
         }
         latest = polled.getLast();
@@ -166,6 +184,10 @@ public final class CdcSourceTask extends SourceTask {
         try {
             changes = ColumnConverter.polling(prepared.debezium(), debezium::poll);
         } catch (RetriableException e) {
+            if (owner != null) {
+                // Debezium would repeat the records that are not committed yet.
+                running.requestRestart();
+            }
             if (latest != null && (new Position(new HashMap<>(latest.sourceOffset())).isInterrupted(prepared.debezium()) || SnapshotMode.of(prepared.debezium()).eachStart())) {
                 // Debezium would make another snapshot, and not tell of rows that are deleted until then.
                 running.requestRestart();
@@ -232,6 +254,9 @@ public final class CdcSourceTask extends SourceTask {
     @Override
     public void commitRecord(SourceRecord record, RecordMetadata metadata) throws InterruptedException {
         committed = true;
+        if (owner != null) {
+            owner.committed(record, metadata);
+        }
         if (record.topic() != null) {
             uncommitted.decrementAndGet();
         }
@@ -248,11 +273,21 @@ public final class CdcSourceTask extends SourceTask {
         if (begun) {
             debezium.commit();
         }
+        if (owner != null) {
+            owner.report();
+        }
+    }
+
+    private void releaseOwner() {
+        if (owner != null) {
+            owner.close();
+        }
     }
 
     @Override
     public void stop() {
         stopping.countDown();
+        releaseOwner();
         RunningCapture ended = running;
         if (ended != null) {
             ended.unregister();

@@ -1,5 +1,6 @@
 package io.millrace.cdc;
 
+import io.millrace.cdc.stream.TableTopics;
 import io.millrace.database.postgres.PostgresPublication;
 import io.millrace.database.postgres.PostgresServer;
 import io.millrace.database.postgres.PostgresTable;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -78,14 +80,19 @@ final class Preparation {
      * @throws ConnectException   naming what is in the way, and the mend
      */
     static Prepared of(Map<String, String> properties, Position position) {
+        return of(properties, position, _ -> false);
+    }
+
+    /** @param snapshots selects by their topics the tables that get a snapshot in any case */
+    static Prepared of(Map<String, String> properties, Position position, Predicate<String> snapshots) {
         try (Sql sql = CaptureConfig.connect(properties)) {
-            return new Preparation(properties, position).prepared(sql);
+            return new Preparation(properties, position).prepared(sql, snapshots);
         } catch (SQLException e) {
             throw new RetriableException("cannot prepare " + CaptureConfig.address(properties) + " for capture: " + e.getMessage(), e);
         }
     }
 
-    private Prepared prepared(Sql sql) throws SQLException {
+    private Prepared prepared(Sql sql, Predicate<String> snapshots) throws SQLException {
         ServerCheck.requireDecoding(sql, properties);
         if (CaptureConfig.streams(properties)) {
             takeFormerNames(sql);
@@ -130,7 +137,10 @@ final class Preparation {
         List<TableName> published = maintained ? selection.tables().stream().map(PostgresTable::name).toList() : List.of();
         if (!again) {
             Writers.awaitEnd(sql, added);
-            return new Prepared(selection.debezium(), added, added, false, position, position, selection.warnings(), published);
+            Set<TableName> rows = new LinkedHashSet<>(added);
+            selection.tables().stream().map(PostgresTable::name)
+                    .filter(table -> position.goesOn(properties) && snapshots.test(TableTopics.topic(properties, table.schema(), table.name()))).forEach(rows::add);
+            return new Prepared(selection.debezium(), rows, added, false, position, position, selection.warnings(), published);
         }
         Set<TableName> all = selection.tables().stream().map(PostgresTable::name).collect(Collectors.toCollection(LinkedHashSet::new));
         Writers.awaitEnd(sql, all.stream().filter(table -> added.contains(table) || !publication.state().allTables() && !publication.covered().contains(table)).toList());

@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.sql.backend.SqlService;
@@ -20,6 +21,7 @@ public final class Activator implements BundleActivator {
         service = new SqlService(context);
         endpoints = new SqlEndpoints(context, service);
         context.registerService(FlowHost.class, service, null);
+        context.registerService(CaptureOwner.class, service, null);
         context.registerService(HealthCheck.class, service, null);
         context.registerService(MeterSource.class, service, null);
     }

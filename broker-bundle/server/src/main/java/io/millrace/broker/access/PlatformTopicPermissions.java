@@ -16,6 +16,7 @@ final class PlatformTopicPermissions {
     private static final Map<String, AclOperation> REQUIRED_TO_READ = Map.of(
             "connect-configs", AclOperation.DESCRIBE_CONFIGS,
             "_sql_catalog", AclOperation.DESCRIBE_CONFIGS,
+            "_sql_epochs", AclOperation.DESCRIBE_CONFIGS,
             "connect-offsets", AclOperation.DESCRIBE,
             "connect-status", AclOperation.DESCRIBE);
     /** A topic that cannot be read is not listed either, or a subscription to a pattern would fail on it. */

@@ -21,6 +21,7 @@ import io.millrace.cdc.chunk.ChunkSchema;
 import io.millrace.cdc.chunk.Chunks;
 import io.millrace.cdc.chunk.ReadOnlySnapshot;
 import io.millrace.cdc.chunk.SignalledSnapshot;
+import io.millrace.cdc.owned.KeylessTables;
 import java.util.Optional;
 
 /**
@@ -46,7 +47,18 @@ public record PostgresChangeEventSourceFactory(
             SnapshotProgressListener<PostgresPartition> progress,
             NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
         return new PostgresSnapshotChangeEventSource(
-                config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notifications);
+                config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notifications) {
+            @Override
+            protected void determineSnapshotOffset(
+                    RelationalSnapshotContext<PostgresPartition, PostgresOffsetContext> context,
+                    PostgresOffsetContext previous)
+                    throws Exception {
+                super.determineSnapshotOffset(context, previous);
+                KeylessTables.onSnapshot(
+                        config.getConfig().getString("name", ""),
+                        connections.mainConnection().connection());
+            }
+        };
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.cdc.SnapshotMode;
 import io.millrace.cdc.StallDetector;
 import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.TaskStopper;
+import io.millrace.cdc.owned.OwnedCapture;
 import io.millrace.cdc.type.RowRecords;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,9 @@ public final class BinlogSourceTask extends SourceTask {
     /** @param forceSnapshot whether to repeat the snapshot although it was not interrupted */
     private void startFrom(BinlogPosition position, boolean forceSnapshot) {
         plugin = DebeziumPlugin.of(ServerKind.of(config.url()), plugins);
+        link.openOwner(!position.isEmpty());
+        Optional<Map<String, String>> wanted =
+                Optional.ofNullable(link.owner()).flatMap(owner -> owner.snapshotSettings(config.debezium()));
         BinlogServer server = BinlogServer.query(plugin, config);
         server.checkPrerequisites(config);
         link.warnings().conditions(server.warnings(config));
@@ -88,7 +92,7 @@ public final class BinlogSourceTask extends SourceTask {
         if (position.isEmpty()) {
             server.changes(config)
                     .forEach(change -> LOG.info("connector {} at {}: {}", config.connector(), config.server(), change));
-        } else if (position.isInterrupted() && (mode.rows() || mode.custom()) || forceSnapshot) {
+        } else if (position.isInterrupted() && (mode.rows() || mode.custom()) || forceSnapshot || wanted.isPresent()) {
             String obstacle = !mode.changes()
                     ? "its snapshot.mode does not stream changes"
                     : BinlogServer.binlogFiles(plugin, config).contains(position.file())
@@ -102,11 +106,12 @@ public final class BinlogSourceTask extends SourceTask {
                 streamFrom = position.afterSnapshot();
                 try (var _ = PluginScope.of(plugin.loader())) {
                     snapshot = new RepeatedSnapshot(link.newDebeziumTask(plugin), position);
-                    snapshot.start(context, config.debezium());
+                    snapshot.start(context, wanted.orElse(config.debezium()));
                     lockHeartbeat.track(snapshot.task());
                 }
                 return;
             }
+            link.openOwner(false);
             LOG.warn(SnapshotMode.resnapshotWarning(
                     config.connector(),
                     (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
@@ -140,6 +145,14 @@ public final class BinlogSourceTask extends SourceTask {
         if (snapshot != null && snapshot.isComplete()) {
             pending = this::startDebeziumTask;
         }
+        OwnedCapture owner = link.owner();
+        if (owner != null && pending == null && snapshot == null) {
+            owner.beforePoll();
+            pending = owner.isOutdated() ? () -> startFrom(latest.isEmpty() ? streamFrom : latest, false) : null;
+        }
+        if (pending != null && owner != null && !owner.isAllCommitted()) {
+            return null;
+        }
         if (pending != null) {
             stopReading();
             pending.run();
@@ -157,6 +170,9 @@ public final class BinlogSourceTask extends SourceTask {
             polled = currentSnapshot == null ? task.poll() : currentSnapshot.poll();
         } catch (RetriableException e) {
             reconnected = true;
+            if (owner != null) {
+                link.owner().interrupted();
+            }
             BinlogPosition before = latest;
             boolean forceSnapshot = currentSnapshot != null;
             if (before.isInterrupted()
@@ -168,6 +184,7 @@ public final class BinlogSourceTask extends SourceTask {
         } finally {
             lockHeartbeat.track(currentSnapshot == null ? task : currentSnapshot.task());
         }
+        polled = owner == null || polled == null ? polled : link.owner().polled(heartbeats.withoutTopic(polled));
         polled = link.resends().addToOffsets(polled == null ? List.of() : polled);
         stallDetector.onPoll(!polled.isEmpty(), System.nanoTime() / 1_000_000, config.server());
         // The runtime expects null for "no records"; Debezium returns an empty list. During a stop the queue is being
@@ -224,6 +241,9 @@ public final class BinlogSourceTask extends SourceTask {
         if (task != null) {
             task.commitRecord(record, metadata);
         }
+        if (link.owner() != null) {
+            link.owner().committed(record, metadata);
+        }
     }
 
     @Override
@@ -231,6 +251,9 @@ public final class BinlogSourceTask extends SourceTask {
         SourceTask task = debezium;
         if (task != null) {
             task.commit();
+        }
+        if (link.owner() != null) {
+            link.owner().report();
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.cdc.binlog;
 
 import io.millrace.cdc.SnapshotMode;
 import io.millrace.cdc.Warnings;
+import io.millrace.cdc.owned.OwnedCapture;
 import io.millrace.cdc.stream.TableTopics;
 import io.millrace.database.statement.SqlStatement;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ public final class CaptureLink {
     private final UnsignedValues unsigned = new UnsignedValues(warnings);
     private final Resends resends;
     private volatile SourceTask debeziumTask;
+    private volatile OwnedCapture owner;
 
     private CaptureLink(BinlogConfig config) {
         this.config = config;
@@ -50,6 +52,25 @@ public final class CaptureLink {
 
     void close() {
         OPEN.remove(config.connector(), this);
+        if (owner != null) {
+            owner.close();
+        }
+    }
+
+    /** Null unless a SQL source owns the connector. */
+    public OwnedCapture owner() {
+        return owner;
+    }
+
+    /** Begins a new session with the owner, if there is one, and applies its settings. */
+    void openOwner(boolean hasOffset) {
+        if (owner != null) {
+            owner.close();
+        }
+        owner = OwnedCapture.open(config.debezium(), hasOffset, false);
+        if (owner != null) {
+            config.debezium().putAll(owner.settings(Map.of()));
+        }
     }
 
     /** Returns the most recently created Debezium task. */

@@ -15,6 +15,7 @@ public enum Internals {
     SCHEMA_BUILDER("schemaBuilder"),
     VALUE_CONVERTER_PROVIDER("valueConverterProvider"),
     DDL_PARSER("ddlParser"),
+    DISPATCHER_QUEUE("queue"),
     FIELD_READER("fieldReader");
 
     private final String fieldName;

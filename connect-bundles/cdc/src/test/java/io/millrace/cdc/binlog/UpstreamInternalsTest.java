@@ -3,6 +3,7 @@ package io.millrace.cdc.binlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.debezium.connector.base.ChangeEventQueue;
 import io.debezium.connector.binlog.jdbc.BinlogConnectorConnection;
 import io.debezium.connector.binlog.jdbc.BinlogFieldReader;
 import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
@@ -10,6 +11,7 @@ import io.debezium.connector.mariadb.MariaDbReadOnlyIncrementalSnapshotChangeEve
 import io.debezium.connector.mariadb.MariaDbSnapshotChangeEventSource;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnection;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.pipeline.EventDispatcher;
 import io.debezium.pipeline.source.snapshot.incremental.ChunkQueryBuilder;
 import io.debezium.pipeline.source.spi.SnapshotChangeEventSource;
 import io.debezium.relational.Table;
@@ -111,6 +113,7 @@ class UpstreamInternalsTest {
             case SCHEMA_BUILDER -> new Expected(MariaDbDatabaseSchema.class, TableSchemaBuilder.class);
             case VALUE_CONVERTER_PROVIDER -> new Expected(TableSchemaBuilder.class, ValueConverterProvider.class);
             case DDL_PARSER -> new Expected(MariaDbDatabaseSchema.class, DdlParser.class);
+            case DISPATCHER_QUEUE -> new Expected(EventDispatcher.class, ChangeEventQueue.class);
             case FIELD_READER -> new Expected(MariaDbConnection.class, BinlogFieldReader.class);
         };
         String lookup = "Internals." + member;

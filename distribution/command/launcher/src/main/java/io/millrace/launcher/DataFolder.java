@@ -50,6 +50,10 @@ final class DataFolder implements AutoCloseable {
                 throw new StartFailure("data directory " + folder + ": its disk is full (" + (free >> 20) + " MB free, at least "
                         + (LEAST_FREE_BYTES >> 20) + " needed); free some space or specify another directory with --data");
             }
+            if (Files.notExists(folder.resolve("broker")) && Files.notExists(folder.resolve("run").resolve("lock"))) {
+                // A default that deletes data, such as the history of a SQL source, applies only to directories with this file.
+                Files.writeString(folder.resolve("defaults.properties"), "version=1\n");
+            }
             ProcessLock lock = lock(folder);
             try {
                 FrameworkCache cache = FrameworkCache.in(folder);

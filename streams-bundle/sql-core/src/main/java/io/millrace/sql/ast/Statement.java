@@ -73,6 +73,18 @@ public sealed interface Statement {
             String text)
             implements Change {}
 
+    /** @param table its name in the database; null with {@link Action#SET} */
+    record AlterSource(
+            RelationName name, Action action, RelationName table, boolean cascade, Map<String, String> options)
+            implements Change {
+        public enum Action {
+            ADD,
+            DROP,
+            REFRESH,
+            SET
+        }
+    }
+
     record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Change {}
 
     /** @param query null for DEFAULT VALUES */

@@ -13,16 +13,21 @@ import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Binds the statements of one session. Plans are optimized. Every error is a {@link SqlException}. */
 public final class Binder {
 
-    private final Function<RelationName, Optional<Relation>> catalog;
+    /** Finds relations. */
+    public interface Lookup {
+        /** @param view the plain view whose query has the name; null for the statement itself */
+        Optional<Relation> find(RelationName name, RelationName view);
+    }
+
+    private final Lookup catalog;
     private final SessionInfo session;
     private final Parameters parameters;
 
-    public Binder(Function<RelationName, Optional<Relation>> catalog, SessionInfo session, Parameters parameters) {
+    public Binder(Lookup catalog, SessionInfo session, Parameters parameters) {
         this.catalog = catalog;
         this.session = session;
         this.parameters = parameters;
@@ -79,6 +84,7 @@ public final class Binder {
                         s.topic(),
                         s.options(),
                         s.text());
+            case Statement.AlterSource s -> new Command.AlterSource(s);
             case Statement.Drop s -> new Command.Drop(s.kind(), s.names(), s.ifExists(), s.cascade());
             case Statement.Insert s -> new ModificationBinder(binding, s.table(), this::optimize).insert(s);
             case Statement.Update s -> new ModificationBinder(binding, s.table(), this::optimize).update(s);

@@ -13,11 +13,11 @@ import io.millrace.sql.plan.Plans;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What all parts of the binder share while they bind one statement. */
@@ -40,15 +40,19 @@ final class Binding {
     final SessionInfo session;
     final Parameters parameters;
     final Typing typing = new Typing(this);
+    final EnumOrder enums = new EnumOrder(this);
     final FunctionResolver functions = new FunctionResolver(this);
     final Set<RelationName> dependencies = new LinkedHashSet<>();
 
-    private final Function<RelationName, Optional<Relation>> catalog;
+    /** The plain views that are being bound, the innermost first. */
+    final Deque<RelationName> views = new ArrayDeque<>();
+
+    private final Binder.Lookup catalog;
     private int steps;
     private int depth;
     private int lastId;
 
-    Binding(Mode mode, Function<RelationName, Optional<Relation>> catalog, SessionInfo session, Parameters parameters) {
+    Binding(Mode mode, Binder.Lookup catalog, SessionInfo session, Parameters parameters) {
         this.mode = mode;
         this.catalog = catalog;
         this.session = session;
@@ -59,7 +63,7 @@ final class Binding {
         List<String> schemas =
                 table.schema() != null ? List.of(table.schema()) : List.of("pg_catalog", RelationName.DEFAULT_SCHEMA);
         Relation relation = schemas.stream()
-                .flatMap(schema -> catalog.apply(new RelationName(schema, table.name())).stream())
+                .flatMap(schema -> catalog.find(new RelationName(schema, table.name()), views.peek()).stream())
                 .findFirst()
                 .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(
                         "relation \"" + (table.schema() == null ? "" : table.schema() + ".") + table.name()

@@ -23,6 +23,10 @@ final class CallBinder {
 
     static final String GROUPING = "grouping";
     private static final Set<String> ORDERED_SET = Set.of("percentile_cont", "percentile_disc", "mode");
+    private static final Set<String> PICKS_BY_ORDER =
+            Set.of("min", "max", "greatest", "least", "mode", "percentile_disc");
+    private static final Set<String> PICKS_FIRST_ARGUMENT =
+            Set.of("nullif", "any_value", "lag", "lead", "first_value", "last_value", "nth_value");
     private static final Set<String> TAKES_ROW = Set.of("row_to_json", "to_json", "to_jsonb", "jsonb_agg");
     private static final Set<String> COMPARES = Set.of(
             "greatest", "least", "array_position", "array_positions", "array_remove", "array_replace", "min", "max");
@@ -47,6 +51,23 @@ final class CallBinder {
         if (COMPARES.contains(name)) {
             arguments.stream().filter(argument -> !Typing.isUnknown(argument)).forEach(binding.typing::key);
         }
+        List<SortKey> order = expressions.order(call.order());
+        SqlType labelled = EnumOrder.commonType(call.withinGroup() ? Exprs.map(order, SortKey::expr) : arguments);
+        if (labelled != null && PICKS_BY_ORDER.contains(name)) {
+            List<Expr> positions = call.withinGroup()
+                    ? arguments
+                    : Exprs.map(arguments, argument -> binding.enums.position(argument, labelled));
+            return binding.enums.label(bind(positions, binding.enums.sortKeys(order), null), labelled);
+        }
+        Expr bound = bind(arguments, order, row);
+        return PICKS_FIRST_ARGUMENT.contains(name)
+                        && arguments.getFirst().type().isEnum()
+                ? binding.typing.cast(bound, arguments.getFirst().type())
+                : bound;
+    }
+
+    private Expr bind(List<Expr> given, List<SortKey> order, Expr row) {
+        List<Expr> arguments = given;
         Expr special = call.hasClauses() || arguments.isEmpty() ? null : special(arguments, row);
         if (special != null) {
             return special;
@@ -55,7 +76,6 @@ final class CallBinder {
             throw SqlState.WRONG_OBJECT_TYPE.error(
                     "WITHIN GROUP is " + (call.withinGroup() ? "not allowed" : "required") + " for " + name);
         }
-        List<SortKey> order = expressions.order(call.order());
         if (call.withinGroup()) {
             arguments.forEach(argument ->
                     binding.constant(argument instanceof Literal ? Expr.TRUE : argument, "the fraction of " + name));
@@ -159,7 +179,12 @@ final class CallBinder {
         }
         Expr filter = call.filter() == null ? Expr.TRUE : expressions.condition(call.filter(), "FILTER");
         AggregateCall aggregate = new AggregateCall(
-                resolved.routine().signature(), resolved.arguments(), call.distinct(), filter, order, resolved.type());
+                resolved.routine().signature(),
+                resolved.arguments(),
+                call.distinct(),
+                filter,
+                binding.enums.sortKeys(order),
+                resolved.type());
         List<Expr> inputs =
                 Exprs.concat(Exprs.concat(resolved.arguments(), List.of(filter)), Exprs.map(order, SortKey::expr));
         inputs.forEach(input -> ExpressionBinder.withoutSets(input, "aggregate and window function calls"));

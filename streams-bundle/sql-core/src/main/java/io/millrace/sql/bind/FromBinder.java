@@ -3,11 +3,11 @@ package io.millrace.sql.bind;
 import io.millrace.sql.ast.From;
 import io.millrace.sql.ast.Statement;
 import io.millrace.sql.catalog.Relation;
+import io.millrace.sql.function.Casts;
 import io.millrace.sql.parse.Parser;
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
-import io.millrace.sql.type.Column;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Iterator;
@@ -104,11 +104,16 @@ final class FromBinder {
     }
 
     private Plan view(Relation view) {
+        binding.views.push(view.name());
         try {
             Plan plan = new QueryBinder(binding)
                     .bind(((Statement.Select) Parser.parse(view.definition()).getFirst()).query())
                     .plan();
-            if (!plan.types().equals(Exprs.map(view.columns(), Column::type))) {
+            // A column of a database may have been widened.
+            if (plan.width() != view.columns().size()
+                    || !IntStream.range(0, plan.width())
+                            .allMatch(i -> Casts.isImplicit(
+                                    view.columns().get(i).type(), plan.types().get(i)))) {
                 throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
                         "the columns of view \"" + view.name() + "\" have changed; create it again");
             }
@@ -116,6 +121,8 @@ final class FromBinder {
         } catch (SqlException e) {
             // The position is one in the view's text.
             throw e.withoutPosition();
+        } finally {
+            binding.views.pop();
         }
     }
 

@@ -124,6 +124,9 @@ final class PredicateBinder {
         if (type.array()) {
             throw SqlException.unsupported("an array with more than one dimension");
         }
+        if (left.type().isEnum() && operator.matches("[<>]=?")) {
+            throw SqlException.unsupported("comparing the order of an enum with an array's elements");
+        }
         if (!Expr.COMPARISONS.contains(operator)) {
             return expressions.binding.functions.call("like_any", List.of(left, array, Exprs.text(operator)));
         }

@@ -231,7 +231,7 @@ final class QueryBinder {
                     item.descending(),
                     item.nullsFirst());
         });
-        return Open.of(new BoundQuery(new Plan.Sort(query.plan(), keys), query.names()));
+        return Open.of(new BoundQuery(new Plan.Sort(query.plan(), binding.enums.sortKeys(keys)), query.names()));
     }
 
     private BoundQuery values(Query.Rows values) {

@@ -78,7 +78,7 @@ final class SelectBinder {
             distinctOn(Exprs.map(distinctOn, columns::get), keys);
         }
         if (!keys.isEmpty()) {
-            plan = new Plan.Sort(plan, keys);
+            plan = new Plan.Sort(plan, binding.enums.sortKeys(keys));
         }
         return new QueryBinder.Open(
                 plan,
@@ -238,6 +238,12 @@ final class SelectBinder {
                     select.distinctOn().getFirst().position());
         }
         plan = new Plan.TopN(
-                plan, partition, keys.subList(leading.size(), keys.size()), 0, 1, Plan.Ranking.ROW_NUMBER, false);
+                plan,
+                partition,
+                binding.enums.sortKeys(keys.subList(leading.size(), keys.size())),
+                0,
+                1,
+                Plan.Ranking.ROW_NUMBER,
+                false);
     }
 }

@@ -119,7 +119,9 @@ final class Typing {
     /** Converts all expressions to their common type. */
     List<Expr> unify(List<Expr> expressions, String construct) {
         List<SqlType> types = Exprs.types(expressions);
-        SqlType common = commonType(types);
+        SqlType labelled = EnumOrder.commonType(expressions);
+        SqlType common =
+                labelled == null || EnumOrder.hasOtherText(expressions, labelled) ? commonType(types) : labelled;
         if (!allImplicit(types, common)) {
             String names = types.stream()
                     .filter(type -> !type.is(Kind.UNKNOWN))
@@ -162,6 +164,10 @@ final class Typing {
     }
 
     Call compare(String function, Expr left, Expr right) {
+        SqlType labelled = EnumOrder.commonType(List.of(left, right));
+        if (labelled != null && function.matches("[<>]=?")) {
+            return compare(function, binding.enums.position(left, labelled), binding.enums.position(right, labelled));
+        }
         SqlType type = comparisonType(function.equals(Expr.IS_DISTINCT) ? "=" : function, left.type(), right.type());
         return new Call(function, SqlType.BOOL, operand(left, type), operand(right, type));
     }

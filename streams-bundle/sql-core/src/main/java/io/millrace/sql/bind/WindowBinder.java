@@ -41,7 +41,7 @@ final class WindowBinder {
                         order, key -> binding.typing.operand(key, bound.offset().type()));
             }
         }
-        return new WindowCall(call, partition, order, frame).map(expr -> {
+        return new WindowCall(call, partition, binding.enums.sortKeys(order), frame).map(expr -> {
             if (Slots.uses(expr, Slots.WINDOWS)) {
                 throw SqlState.WINDOWING_ERROR.error("window function calls cannot be nested");
             }

@@ -4,6 +4,7 @@ import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The relations that one caller sees, and the execution of the statements that change them. It enforces the caller's
@@ -17,6 +18,14 @@ public interface Backend extends AutoCloseable {
     }
 
     Optional<Relation> find(RelationName name);
+
+    /** Returns a relation with the columns that it had when a view was created. */
+    default Relation asSeenBy(RelationName view, Relation relation) {
+        return relation;
+    }
+
+    /** Called before the scans of a plan, so that they can read one snapshot. */
+    default void beginScans(Set<RelationName> scanned, Execution execution) {}
 
     /** Returns the relations that the caller may describe. */
     List<Relation> relations();

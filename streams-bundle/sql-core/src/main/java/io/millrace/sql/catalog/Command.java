@@ -1,6 +1,7 @@
 package io.millrace.sql.catalog;
 
 import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.ast.Statement;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
@@ -80,6 +81,8 @@ public sealed interface Command {
             return text;
         }
     }
+
+    record AlterSource(Statement.AlterSource statement) implements Command {}
 
     record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Command {}
 

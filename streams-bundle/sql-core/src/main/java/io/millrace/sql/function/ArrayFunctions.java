@@ -48,6 +48,7 @@ final class ArrayFunctions {
                 in -> in.get(0) == null
                         ? null
                         : positions(in).stream().findFirst().orElse(null));
+        routines.binary("enum_position(text[],text) int4", ArrayFunctions::enumPosition);
         routines.lenient("array_positions(array,element) int4[]", in -> in.get(0) == null ? null : positions(in));
         routines.lenient(
                 "array_remove(array,element) array",
@@ -148,5 +149,13 @@ final class ArrayFunctions {
             }
         }
         return best;
+    }
+
+    private static Object enumPosition(List<?> labels, String label) {
+        int index = labels.indexOf(label);
+        if (index < 0) {
+            throw SqlState.INVALID_TEXT_REPRESENTATION.error("invalid input value for enum: \"" + label + "\"");
+        }
+        return index + 1L;
     }
 }

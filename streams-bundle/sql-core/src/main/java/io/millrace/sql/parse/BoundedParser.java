@@ -92,7 +92,12 @@ final class BoundedParser extends SqlParser {
         setErrorHandler(new DefaultErrorStrategy() {
             @Override
             public void reportError(org.antlr.v4.runtime.Parser parser, RecognitionException e) {
-                throw syntaxError(e.getOffendingToken());
+                // Of all ALTER statements, the grammar has only ALTER SOURCE.
+                Token first = getTokenStream().get(0);
+                throw syntaxError(
+                        first.getType() == ALTER && e.getOffendingToken().getTokenIndex() == 1
+                                ? first
+                                : e.getOffendingToken());
             }
 
             @Override

@@ -4,6 +4,7 @@ import io.millrace.sql.ast.Expression;
 import io.millrace.sql.ast.From;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.ast.Statement;
+import io.millrace.sql.grammar.SqlParser.AlterSourceContext;
 import io.millrace.sql.grammar.SqlParser.AssignmentContext;
 import io.millrace.sql.grammar.SqlParser.BeginContext;
 import io.millrace.sql.grammar.SqlParser.ColumnConstraintContext;
@@ -121,6 +122,14 @@ final class StatementBuilder {
                         Tokens.string(c.topic),
                         options(c.withOptions()),
                         masked(c, c.url, c.withOptions()));
+            case AlterSourceContext c ->
+                new Statement.AlterSource(
+                        name(c.source),
+                        Statement.AlterSource.Action.valueOf(
+                                Identifiers.upperCase(c.getChild(3).getText())),
+                        c.target == null ? null : name(c.target),
+                        c.CASCADE() != null,
+                        options(c.option()));
             case DropContext c ->
                 new Statement.Drop(
                         kind(c.objectKind()),
@@ -244,8 +253,12 @@ final class StatementBuilder {
     }
 
     private static Map<String, String> options(WithOptionsContext context) {
+        return options(context == null ? List.of() : context.option());
+    }
+
+    private static Map<String, String> options(List<OptionContext> given) {
         Map<String, String> options = new LinkedHashMap<>();
-        for (OptionContext option : context == null ? List.<OptionContext>of() : context.option()) {
+        for (OptionContext option : given) {
             if (options.put(optionName(option), option.optionValue() == null ? "true" : value(option.optionValue()))
                     != null) {
                 throw SqlState.SYNTAX_ERROR.error(

@@ -26,6 +26,7 @@ public final class Settings {
                     new Setting("application_name", "", null, true),
                     new Setting("client_min_messages", "notice", null, false),
                     new Setting("default_transaction_read_only", "off", null, true),
+                    new Setting("consistent_reads", "on", null, false),
                     new Setting("skip_bad_rows", "off", null, false),
                     new Setting("statement_timeout", "0", null, false),
                     new Setting("TimeZone", "UTC", null, true),
@@ -91,7 +92,7 @@ public final class Settings {
         if (!valid) {
             throw SqlState.INVALID_PARAMETER_VALUE.error("invalid value for parameter \"" + setting.name + "\"");
         }
-        if (setting.name.matches("default_transaction_read_only|skip_bad_rows")) {
+        if (setting.name.matches("default_transaction_read_only|skip_bad_rows|consistent_reads")) {
             text = (Boolean) TextFormat.parse(SqlType.BOOL, text, zone) ? "on" : "off";
         }
         // Here alone, a bare number counts hours east of Greenwich.

@@ -15,6 +15,7 @@ import io.millrace.sql.function.SessionInfo;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.plan.PlanText;
+import io.millrace.sql.plan.Plans;
 import io.millrace.sql.system.SystemCatalog;
 import io.millrace.sql.system.SystemRelations;
 import io.millrace.sql.type.Column;
@@ -30,9 +31,11 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +59,10 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
         this.session = session;
         this.cancellation = cancellation;
         this.memory = session.account();
-        this.binder = new Binder(this::find, this, parameters);
+        this.binder = new Binder(
+                (name, view) -> find(name).map(found -> view == null ? found : session.backend.asSeenBy(view, found)),
+                this,
+                parameters);
     }
 
     static long now() {
@@ -215,9 +221,16 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public Cursor run(Plan plan) {
+        Set<RelationName> scanned = new HashSet<>();
+        Plans.visit(plan, node -> {
+            if (node instanceof Plan.Scan scan && !scan.relation().isSystem()) {
+                scanned.add(scan.relation());
+            }
+        });
+        session.backend.beginScans(scanned, this);
         return QueryRun.start(
                 plan,
-                (scan, bounds) -> scan.relation().isSystem()
+                (scan, bounds) -> scan.relation().isSystem() && !scan.relation().equals(SystemRelations.BAD_ROWS.name())
                         ? system().scan(scan)
                         : session.backend.scan(find(scan.relation()).orElseThrow(), scan.columns(), bounds, this),
                 cancellation,

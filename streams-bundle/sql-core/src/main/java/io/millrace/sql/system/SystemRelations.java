@@ -58,6 +58,7 @@ public final class SystemRelations {
           typdelim char, typrelid oid, typelem oid, typarray oid, typinput name, typnotnull bool, typbasetype oid,
           typtypmod int4, typndims int4, typcollation oid, typdefault text
         pg_views: schemaname name, viewname name, viewowner name, definition text
+        bad_rows: name text, sqlstate text, error text, input_row text, copies int8
         columns: table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4,
           column_default text, is_nullable text, data_type text, character_maximum_length int4,
           numeric_precision int4, numeric_scale int4, udt_name name
@@ -76,6 +77,9 @@ public final class SystemRelations {
             .lines()
             .map(SystemRelations::parse)
             .collect(Collectors.toUnmodifiableMap(relation -> relation.name().name(), relation -> relation));
+
+    /** The only one whose rows come from the backend. */
+    public static final Relation BAD_ROWS = ALL.get("bad_rows");
 
     private SystemRelations() {}
 

@@ -1,8 +1,13 @@
 package io.millrace.sql.type;
 
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A SQL type. NULL is Java's null, and {@link Kind} names the class of all other values. An array has one dimension,
@@ -10,8 +15,9 @@ import java.util.Optional;
  *
  * @param precision the length of a varchar, the digits of a numeric, or the fractional digits of a time; -1 for no limit
  * @param scale     the fractional digits of a numeric that has a precision; otherwise 0
+ * @param labels    those of a database's enum, in their order; otherwise empty. An enum is text that sorts by them.
  */
-public record SqlType(Kind kind, boolean array, int precision, int scale) {
+public record SqlType(Kind kind, boolean array, int precision, int scale, List<String> labels) {
 
     /** The base types, with PostgreSQL's names, object ids, sizes and type categories. */
     public enum Kind {
@@ -100,6 +106,14 @@ public record SqlType(Kind kind, boolean array, int precision, int scale) {
     public static final SqlType OID = of(Kind.OID);
     public static final SqlType UNKNOWN = of(Kind.UNKNOWN);
 
+    public SqlType(Kind kind, boolean array, int precision, int scale) {
+        this(kind, array, precision, scale, List.of());
+    }
+
+    public static SqlType enumOf(List<String> labels) {
+        return new SqlType(Kind.TEXT, false, -1, 0, List.copyOf(labels));
+    }
+
     public static SqlType of(Kind kind) {
         return new SqlType(kind, false, -1, 0);
     }
@@ -123,7 +137,11 @@ public record SqlType(Kind kind, boolean array, int precision, int scale) {
                 Kind.valueOf(parts[0].toUpperCase(Locale.ROOT)),
                 text.endsWith("[]"),
                 parts.length > 1 ? Integer.parseInt(parts[1]) : -1,
-                parts.length > 2 ? Integer.parseInt(parts[2]) : 0);
+                parts.length > 2 ? Integer.parseInt(parts[2]) : 0,
+                Arrays.stream(parts)
+                        .skip(3)
+                        .map(label -> URLDecoder.decode(label.substring(1), StandardCharsets.UTF_8))
+                        .toList());
     }
 
     public static Optional<SqlType> ofOid(long oid) {
@@ -159,14 +177,18 @@ public record SqlType(Kind kind, boolean array, int precision, int scale) {
         return new SqlType(kind, false, precision, scale);
     }
 
-    /** Returns this type without its precision and scale. */
+    /** Returns this type without its precision, scale and labels. */
     public SqlType unconstrained() {
-        return precision < 0 ? this : new SqlType(kind, array, -1, 0);
+        return precision < 0 && !isEnum() ? this : new SqlType(kind, array, -1, 0);
     }
 
     /** Whether this is the given base type, and not an array of it. */
     public boolean is(Kind base) {
         return kind == base && !array;
+    }
+
+    public boolean isEnum() {
+        return !labels.isEmpty();
     }
 
     public boolean isInteger() {
@@ -237,9 +259,15 @@ public record SqlType(Kind kind, boolean array, int precision, int scale) {
         return array ? name + "[]" : name;
     }
 
-    /** Returns the name in stored plans and function signatures, such as {@code varchar(20)[]}. It is valid SQL. */
+    /** Returns the name in stored plans and function signatures, such as {@code varchar(20)[]}. It is valid SQL, except for an enum. */
     @Override
     public String toString() {
+        if (isEnum()) {
+            // Releases without enums read this as text.
+            return labels.stream()
+                    .map(label -> "=" + URLEncoder.encode(label, StandardCharsets.UTF_8))
+                    .collect(Collectors.joining(",", "text(-1,0,", ")"));
+        }
         return kind.typeName() + limits() + (array ? "[]" : "");
     }
 

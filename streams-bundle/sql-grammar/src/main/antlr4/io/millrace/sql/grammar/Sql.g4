@@ -64,6 +64,10 @@ statement
         AS query (EMIT ON WINDOW CLOSE)?                                                      # createMaterializedView
     | CREATE SINK ifNotExists? sink=qualifiedName FROM from=qualifiedName
         INTO (TOPIC topic=string | url=string (TABLE target=qualifiedName)?) withOptions?      # createSink
+    | ALTER SOURCE source=qualifiedName
+        ( (ADD | REFRESH) TABLE target=qualifiedName
+        | DROP TABLE target=qualifiedName (CASCADE | RESTRICT)?
+        | SET '(' option (',' option)* ')' )                                                  # alterSource
     | DROP objectKind (IF EXISTS)? qualifiedName (',' qualifiedName)* (CASCADE | RESTRICT)?   # drop
     | INSERT INTO qualifiedName nameList? (query | DEFAULT VALUES)                            # insert
     | UPDATE qualifiedName (AS? name)? SET assignment (',' assignment)* (WHERE expression)?   # update
@@ -288,11 +292,12 @@ unreserved
     | SERIALIZABLE | SESSION | SET | SETS | SHOW | SINK | SINKS | SOURCE | SOURCES | START | SUBSCRIBE | SUBSTRING
     | SYSTEM_TIME | TABLES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
     | UNCOMMITTED | UNKNOWN | UPDATE | VALUES | VARYING | VIEW | VIEWS | WATERMARK | WITHIN | WITHOUT | WORK
-    | WRITE | YEAR | ZONE
+    | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH
     ;
 
 // Keywords
 
+ADD : 'ADD'; ALTER : 'ALTER'; REFRESH : 'REFRESH';
 ABORT : 'ABORT'; ALL : 'ALL'; AND : 'AND'; ANY : 'ANY'; APPEND : 'APPEND'; ARRAY : 'ARRAY'; AS : 'AS'; ASC : 'ASC';
 AT : 'AT'; BEGIN : 'BEGIN'; BETWEEN : 'BETWEEN'; BOTH : 'BOTH'; BY : 'BY'; CASCADE : 'CASCADE'; CASE : 'CASE';
 CAST : 'CAST'; CHAR : 'CHAR'; CHARACTER : 'CHARACTER'; CHARACTERISTICS : 'CHARACTERISTICS'; CHECK : 'CHECK';

@@ -1,11 +1,14 @@
 package io.millrace.sql.backend;
 
+import io.millrace.database.event.CommitMarker;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.catalog.TableDefinition;
+import io.millrace.sql.database.Database;
+import io.millrace.sql.database.SinkDatabase;
 import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.DataflowPlanner;
 import io.millrace.sql.format.RowFormat;
@@ -15,16 +18,17 @@ import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
 import io.millrace.sql.plan.Plan;
+import io.millrace.sql.plan.Plans;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
-import io.millrace.sql.postgres.Database;
-import io.millrace.sql.postgres.SinkDatabase;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -119,7 +123,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                     topic,
                     1,
                     Options.of(create.options(), "retention_ms")
-                            .topicConfig(!create.appendOnly() || !format.key().isEmpty())));
+                            .topicConfig(!create.appendOnly() || !format.key().isEmpty(), true)));
             Relation relation = new Relation(
                     create.name(), Relation.Kind.TABLE, definition.columns(), definition.primaryKey(), null);
             create(
@@ -168,11 +172,32 @@ record Creation(Resources resources, Permissions permissions, Relations relation
 
     Dataflow dataflow(Command.CreateMaterializedView create) {
         int partitions = (int) Options.of(create.options(), JOB_OPTIONS).number("partitions", 0, 1, MAX_PARTITIONS);
-        return DataflowPlanner.plan(
+        return plan(
                 create.plan(),
-                this::input,
                 new DataflowPlanner.Target(Topics.of(create.name()), create.columns(), false, partitions),
                 create.emitOnWindowClose());
+    }
+
+    /** A view is transactional if all of its inputs have epochs, and no watermark changes it between them. */
+    private Dataflow plan(Plan plan, DataflowPlanner.Target target, boolean emitOnClose) {
+        Dataflow eventual = DataflowPlanner.plan(plan, this::input, target, emitOnClose);
+        Catalog catalog = resources.catalog.read();
+        Set<Boolean> covered = new HashSet<>();
+        Plans.visit(plan, node -> {
+            if (node instanceof Plan.Scan scan) {
+                covered.add(resources.epochs().covers(catalog, scan.relation()));
+            }
+        });
+        return covered.equals(Set.of(true))
+                        && !eventual.hasWatermark()
+                        && resources.epochs().areSupported()
+                ? DataflowPlanner.plan(
+                        plan,
+                        this::input,
+                        target,
+                        emitOnClose,
+                        new Dataflow.Revision(0, true, execution.setting("TimeZone")))
+                : eventual;
     }
 
     private DataflowPlanner.Input input(RelationName name) {
@@ -184,6 +209,19 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     }
 
     private ViewJob job(RelationName name, String id, Dataflow dataflow, Options options) {
+        for (String topic : dataflow.isTransactional() ? dataflow.topics() : Set.<String>of()) {
+            // The tables of earlier releases lack this setting.
+            if (resources
+                            .catalog
+                            .read()
+                            .topicOwner(topic)
+                            .filter(owner -> owner.kind() == ObjectKind.TABLE)
+                            .isPresent()
+                    && Long.parseLong(resources.topics.setting(topic, NodeEpochs.COMPACTION_LAG))
+                            < NodeEpochs.COMPACTION_LAG_MILLIS) {
+                resources.topics.set(topic, NodeEpochs.COMPACTION_LAG, NodeEpochs.COMPACTION_LAG_MILLIS);
+            }
+        }
         return new ViewJob(
                 CatalogEntry.workerName(name, id),
                 dataflow,
@@ -201,29 +239,36 @@ record Creation(Resources resources, Permissions permissions, Relations relation
             RowFormat output = dataflow.output();
             permissions.require(Permissions.Action.WRITE, output.topic());
             String id = newId();
-            parts.topics.add(
-                    new Lifecycle.Topic(output.topic(), dataflow.partitions(), options.topicConfig(output.isKeyed())));
+            parts.topics.add(new Lifecycle.Topic(
+                    output.topic(),
+                    dataflow.partitions(),
+                    options.topicConfig(output.isKeyed(), dataflow.isTransactional())));
             parts.job = job(create.name(), id, dataflow, options);
-            TopicFormat format = TopicFormat.own(output.topic(), output.appendOnly(), output.keyColumns(), null);
-            Relation relation = new Relation(
-                    create.name(),
-                    Relation.Kind.MATERIALIZED_VIEW,
-                    output.columns(),
-                    format.keyNames(),
-                    create.query());
             create(
                     parts,
                     id,
                     create.name(),
                     ObjectKind.MATERIALIZED_VIEW,
                     create.text(),
-                    List.of(new CatalogEntry.Member(relation, format)),
+                    List.of(member(create, output)),
                     create.dependencies());
             if (waits) {
                 new Flush(resources, permissions, execution).created(create.name());
             }
         }
         return Result.done("CREATE MATERIALIZED VIEW");
+    }
+
+    static CatalogEntry.Member member(Command.CreateMaterializedView create, RowFormat output) {
+        TopicFormat format = TopicFormat.own(output.topic(), output.appendOnly(), output.keyColumns(), null);
+        return new CatalogEntry.Member(
+                new Relation(
+                        create.name(),
+                        Relation.Kind.MATERIALIZED_VIEW,
+                        output.columns(),
+                        format.keyNames(),
+                        create.query()),
+                format);
     }
 
     Result sink(Command.CreateSink create) {
@@ -249,9 +294,8 @@ record Creation(Resources resources, Permissions permissions, Relations relation
 
     private Dataflow copy(Relation from, String topic, boolean database, int partitions) {
         List<Column> columns = from.visibleColumns();
-        return DataflowPlanner.plan(
+        return plan(
                 new Plan.Scan(from.name(), columns),
-                this::input,
                 new DataflowPlanner.Target(topic, columns, database, partitions),
                 false);
     }
@@ -259,13 +303,20 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     private Dataflow databaseSink(Command.CreateSink create, String topic, Lifecycle.Parts parts) {
         permissions.requireConnectors();
         SinkDatabase target = SinkDatabase.of(
-                Database.parse(create.url()),
+                Database.parse(resources.resolve(create.url())),
                 create.table() != null ? create.table() : create.from().name().name());
         Dataflow planned = copy(create.from(), topic, true, 1);
         RowFormat format = target.fit(planned.output(), execution::notice);
         parts.topics.add(new Lifecycle.Topic(topic, 1, format.isKeyed() ? Topics.COMPACTED : Topics.RETAINED));
         parts.preparation = () -> parts.connector.put(Database.TABLE_OIDS, target.createTable(format));
         parts.connector = target.connectorConfig(format);
+        if (create.url().contains("${")) {
+            parts.connector.keySet().removeAll(Set.of("connection.user", "connection.password"));
+            parts.connector.put("connection.url", create.url());
+        }
+        if (planned.isTransactional()) {
+            parts.connector.put(CommitMarker.SETTING, "true");
+        }
         return planned.withOutput(format);
     }
 

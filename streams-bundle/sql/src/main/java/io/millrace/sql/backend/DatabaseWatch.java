@@ -2,49 +2,46 @@ package io.millrace.sql.backend;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.sql.ast.ObjectKind;
-import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.database.Database;
+import io.millrace.sql.database.SinkDatabase;
+import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.LocalRest;
-import io.millrace.sql.postgres.Database;
-import io.millrace.sql.postgres.SchemaDrift;
-import io.millrace.sql.postgres.SinkDatabase;
-import io.millrace.sql.postgres.SourceTables;
-import io.millrace.sql.type.Column;
+import io.millrace.sql.platform.Topics;
+import io.millrace.sql.source.SourceServer;
+import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the changes in the databases of sources and sinks that no change event reports. Thread-safe. */
+/** Checks the databases of sources and sinks, and keeps their connectors in line with them. Thread-safe. */
 final class DatabaseWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseWatch.class);
-    /** In a warning of the CDC connector, this follows the cause of deletes that it has missed. */
-    private static final String MISSED_DELETES = "; the server logs no deletes";
-
     /** A single check can fail because a connector is restarting or moving. */
     private static final int MAX_FAILURES = 2;
 
-    /** @param drift by topic */
-    private record Observation(Map<String, SchemaDrift> drift, Optional<String> problem) {}
-
+    private final Resources resources;
     private final LocalRest rest;
-    /** By the id of the source or sink. */
-    private final Map<String, Observation> observations = new ConcurrentHashMap<>();
-
+    /** By the id of the sink. */
+    private final Map<String, Optional<String>> observations = new ConcurrentHashMap<>();
     /** Consecutive failed checks, by the same id. */
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
-    DatabaseWatch(LocalRest rest) {
-        this.rest = rest;
+    DatabaseWatch(Resources resources) {
+        this.resources = resources;
+        this.rest = resources.rest;
     }
 
     /** Keeps the last result if the database does not answer. */
@@ -52,9 +49,9 @@ final class DatabaseWatch {
         try {
             rest.get("connectors", entry.workerName(), "config").ifPresent(config -> {
                 if (entry.kind() == ObjectKind.SOURCE) {
-                    checkSource(entry, config);
+                    configure(entry, Map.of());
                 } else {
-                    observations.put(entry.id(), new Observation(Map.of(), checkSink(entry, config)));
+                    observations.put(entry.id(), checkSink(entry, config));
                 }
             });
             failures.remove(entry.id());
@@ -70,33 +67,35 @@ final class DatabaseWatch {
         return failures.getOrDefault(entry.id(), 0) >= MAX_FAILURES;
     }
 
-    private void checkSource(CatalogEntry source, JsonNode config) {
-        SourceTables tables = new SourceTables(source, config);
-        Map<String, SchemaDrift> drift = tables.drift();
-        Stream<String> missed = rest.get("connectors", source.workerName(), "status").stream()
-                .flatMap(status -> status.at("/tasks/0/warnings").valueStream())
-                .map(JsonNode::asText)
-                .filter(warning -> warning.contains(MISSED_DELETES))
-                .map(warning -> warning.substring(0, warning.indexOf(MISSED_DELETES))
-                        + ", and its old rows remain; drop the source and create it again");
-        observations.put(
-                source.id(),
-                new Observation(
-                        drift,
-                        Stream.concat(
-                                        drift.values().stream()
-                                                .map(SchemaDrift::ofTable)
-                                                .filter(Objects::nonNull),
-                                        missed)
-                                .findFirst()));
-        if (!tables.connectorChanges().isEmpty()) {
-            rest.patchConnector(source.workerName(), tables.connectorChanges());
+    /** Changes the settings of a source's connector. Its tables are brought up to date, because each change validates them. */
+    void configure(CatalogEntry source, Map<String, String> wanted) {
+        JsonNode config = resources.connectorConfig(source);
+        Set<String> topics = SourceTables.members(source).keySet();
+        Map<String, SourceTable> tables = new LinkedHashMap<>();
+        topics.forEach(topic -> resources.tables.find(topic).ifPresent(table -> tables.put(topic, table)));
+        Map<String, String> changes = new HashMap<>(wanted);
+        try (SourceServer server = resources.connect(source)) {
+            // Shows that the database still accepts connections.
+            server.fingerprint(List.of());
+            Map<String, RelationName> captured = SourceSession.captured(tables);
+            // A change restarts the task, which would repeat a snapshot.
+            if (tables.size() == topics.size()
+                    && !captured.isEmpty()
+                    && captured.keySet().stream()
+                            .allMatch(topic -> tables.get(topic).phase() == SourceTable.Phase.CURRENT)) {
+                changes.putAll(server.selection(Topics.of(source.name()), captured));
+            }
+        }
+        changes.entrySet()
+                .removeIf(change -> config.path(change.getKey()).asText().equals(change.getValue()));
+        if (!changes.isEmpty()) {
+            rest.patchConnector(source.workerName(), changes);
         }
     }
 
     /** Several nodes may refill a table at once, which is harmless only for rows with a key. */
     private Optional<String> checkSink(CatalogEntry sink, JsonNode config) {
-        SinkDatabase target = SinkDatabase.ofConnector(config);
+        SinkDatabase target = SinkDatabase.ofConnector(config, resources::resolve);
         String oid = target.oid();
         if (oid != null && oid.equals(config.path(Database.TABLE_OIDS).asText(oid))) {
             return Optional.empty();
@@ -125,30 +124,24 @@ final class DatabaseWatch {
     }
 
     Optional<String> problem(CatalogEntry entry) {
-        return Optional.ofNullable(entry.dataflow())
-                .flatMap(this::drift)
-                .or(() -> Optional.ofNullable(observations.get(entry.id())).flatMap(Observation::problem));
+        if (entry.isDatabaseSource()) {
+            return resources.tables.stopped(entry).stream()
+                    .findFirst()
+                    .or(() -> resources.log.timeline().last(entry.id()) instanceof EpochRecord.Commit last
+                            ? Optional.ofNullable(last.problem())
+                            : Optional.empty());
+        }
+        return entry.dataflow() == null
+                ? Optional.empty()
+                : resources
+                        .tables
+                        .obstacle(resources.catalog.read(), entry)
+                        .or(() -> observations.getOrDefault(entry.id(), Optional.empty()));
     }
 
-    /** Whether a source's problem concerns only the readers of one table, which have their own. */
+    /** Whether a source's problem concerns only one table, whose readers have their own. */
     boolean isAboutOneTable(CatalogEntry source, String problem) {
-        return Stream.ofNullable(observations.get(source.id()))
-                .flatMap(observation -> observation.drift.values().stream())
-                .anyMatch(drift -> problem.equals(drift.ofTable()));
-    }
-
-    /** Returns why the dataflow must not read on. */
-    Optional<String> drift(Dataflow dataflow) {
-        return dataflow.reads()
-                .flatMap(read -> drift(read.format().topic(), read.columns()).stream())
-                .findFirst();
-    }
-
-    Optional<String> drift(String topic, List<Column> columns) {
-        return observations.values().stream()
-                .map(observation -> observation.drift.get(topic))
-                .filter(Objects::nonNull)
-                .flatMap(drift -> drift.affecting(columns).stream())
-                .findFirst();
+        return source.isDatabaseSource()
+                && problem(source).filter(problem::equals).isPresent();
     }
 }

@@ -71,7 +71,10 @@ final class DeclarationCheck implements Consumer<Record> {
         return switch (decoder.change(record)) {
             case RecordDecoder.Change.Put put -> put.row()[0];
             case RecordDecoder.Change.Unreadable unreadable -> throw unreadable.problem();
-            case RecordDecoder.Change.Delete _, RecordDecoder.Change.Truncate _ -> null;
+            case RecordDecoder.Change.Delete _,
+                    RecordDecoder.Change.Truncate _,
+                    RecordDecoder.Change.Superseded _,
+                    RecordDecoder.Change.Replace _ -> null;
         };
     }
 

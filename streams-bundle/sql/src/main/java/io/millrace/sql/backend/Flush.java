@@ -1,19 +1,23 @@
 package io.millrace.sql.backend;
 
 import io.millrace.api.log.LogReader;
+import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Result;
+import io.millrace.sql.database.SourceDatabase;
+import io.millrace.sql.epoch.EpochRecord;
+import io.millrace.sql.epoch.Snapshot;
+import io.millrace.sql.epoch.Timeline;
 import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Problems;
-import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.PartitionReader;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
-import io.millrace.sql.postgres.Database;
-import io.millrace.sql.postgres.SourceDatabase;
+import io.millrace.sql.source.SourceServer;
+import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
@@ -36,7 +40,8 @@ import org.apache.kafka.common.record.internal.Record;
 
 /**
  * Waits until everything that was committed before it is in the views. It follows the data: from each database to its
- * topics, and then through each stage of each job, whose committed offsets must reach the end of its inputs.
+ * topics, and then through each stage of each job, whose committed offsets must reach the end of its inputs. A
+ * transactional view must reach the epoch instead.
  */
 record Flush(Resources resources, Permissions permissions, Execution execution) {
 
@@ -68,14 +73,36 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
     /** Reports the problems of only the wanted objects, because an error may quote a row. */
     private void flush(Catalog catalog, List<CatalogEntry> wanted) {
         resources.health.forgetAllExcept(catalog);
-        for (CatalogEntry entry : catalog.withInputs(wanted)) {
-            try {
-                flush(entry, wanted.contains(entry));
-            } catch (SqlException | KafkaException | UncheckedIOException e) {
-                execution.cancellation().check();
-                if (!isDropped(entry)) {
-                    throw e;
+        List<CatalogEntry> all = catalog.withInputs(wanted);
+        Map<String, Long> roots = new HashMap<>();
+        for (CatalogEntry entry : all) {
+            unlessDropped(entry, () -> {
+                if (entry.isDatabaseSource()) {
+                    roots.putAll(source(entry));
+                } else if (entry.kind() == ObjectKind.TABLE && NodeEpochs.hasTransactionalReader(catalog, entry)) {
+                    roots.putAll(resources.epochs().endEpoch(entry, execution.cancellation()));
                 }
+            });
+        }
+        if (all.stream().anyMatch(CatalogEntry::isDatabaseSource)) {
+            resources.rebuilds.run();
+        }
+        all.stream()
+                .filter(entry -> entry.dataflow() != null)
+                .forEach(entry -> unlessDropped(entry, () -> flushView(current(entry), roots, wanted.contains(entry))));
+    }
+
+    private CatalogEntry current(CatalogEntry entry) {
+        return resources.catalog.read().current(entry).orElse(entry);
+    }
+
+    private void unlessDropped(CatalogEntry entry, Runnable action) {
+        try {
+            action.run();
+        } catch (SqlException | KafkaException | UncheckedIOException e) {
+            execution.cancellation().check();
+            if (!isDropped(entry)) {
+                throw e;
             }
         }
     }
@@ -85,31 +112,81 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
                 .noneMatch(other -> other.id().equals(entry.id()) && other.status() != CatalogEntry.Status.DROPPING);
     }
 
-    private void flush(CatalogEntry entry, boolean wanted) {
-        if (entry.dataflow() != null) {
-            resources.databases.drift(entry.dataflow()).ifPresent(reason -> {
-                throw stuck(entry, reason);
-            });
-            Problems problems = flushJob(entry);
-            if (problems.badRows() > 0 && wanted) {
-                execution.notice(entry.describe() + " lacks " + problems.badRows() + " bad rows; the last error was "
-                        + problems.lastError());
-            }
-        } else if (entry.hasConnector()) {
-            resources.databases.check(entry);
-            flushDatabase(entry);
+    private void flushView(CatalogEntry view, Map<String, Long> roots, boolean wanted) {
+        resources.tables.obstacle(resources.catalog.read(), view).ifPresent(reason -> {
+            throw stuck(view, reason);
+        });
+        Problems problems = view.dataflow().isTransactional() ? awaitEpoch(view, roots) : flushJob(view);
+        if (problems.badRows() > 0 && wanted) {
+            execution.notice(view.describe() + " lacks " + problems.badRows() + " bad rows"
+                    + (Listings.seesInput(permissions, view) ? "; the last error was " + problems.lastError() : ""));
         }
     }
 
-    private void flushDatabase(CatalogEntry source) {
-        String connector = source.workerName();
-        String url = resources
-                .rest
-                .get("connectors", connector, "config")
-                .orElseThrow(() -> stuck(source, "its connector " + connector + " does not exist"))
-                .path("database.url")
-                .asText();
-        SourceDatabase database = new SourceDatabase(Database.parse(url));
+    private Problems awaitEpoch(CatalogEntry view, Map<String, Long> roots) {
+        String topic = view.dataflow().output().topic();
+        String id = view.topics().containsKey(topic) ? resources.epochs().id(topic) : view.jobName();
+        Timeline timeline = resources.log.sync();
+        await(
+                view,
+                () -> timeline.newest(id)
+                        .filter(result -> result.revision() >= view.dataflow().revisionNumber()
+                                && new Snapshot(0, result.roots(), Map.of()).covers(roots))
+                        .isPresent(),
+                () -> resources.rest.jobFailure(current(view).jobName()));
+        awaitStable(view, topic);
+        return Listings.problems(resources.topics.stablyCommitted(view.jobName()));
+    }
+
+    /** Waits for the changes and schema changes that a source's database has committed. Returns the end offsets by topic id. */
+    Map<String, Long> source(CatalogEntry source) {
+        try (SourceServer server = resources.connect(source)) {
+            if (!resources.epochs().areSupported() && server instanceof SourceDatabase database) {
+                awaitMarker(source, database);
+                return Map.of();
+            }
+            long position = server.mark();
+            Map<String, Long> ends = new HashMap<>();
+            awaitConnector(source, () -> {
+                if (!(resources.log.sync().last(source.id()) instanceof EpochRecord.Commit last)
+                        || last.position() < position) {
+                    return false;
+                }
+                last.ends().forEach((topic, end) -> ends.merge(topic, end, Math::max));
+                return SourceTables.members(current(source)).keySet().stream()
+                        .allMatch(topic -> isStopped(topic)
+                                || ends.getOrDefault(resources.epochs().id(topic), EpochRecord.Commit.UNKNOWN) >= 0);
+            });
+            SourceTables.members(current(source)).keySet().forEach(topic -> awaitStable(source, topic));
+            return ends;
+        }
+    }
+
+    private boolean hasOnlyStoppedTables(CatalogEntry source) {
+        return SourceTables.members(current(source)).keySet().stream().allMatch(this::isStopped);
+    }
+
+    private boolean isStopped(String topic) {
+        return resources
+                .tables
+                .find(topic)
+                .filter(table -> table.phase() == SourceTable.Phase.STOPPED)
+                .isPresent();
+    }
+
+    void awaitConnector(CatalogEntry source, BooleanSupplier condition) {
+        await(source, () -> condition.getAsBoolean() || hasOnlyStoppedTables(source), () -> connectorFailure(source));
+    }
+
+    private Optional<String> connectorFailure(CatalogEntry source) {
+        String state = resources.rest.connectorStatus(source.workerName()).state();
+        return Set.of("FAILED", "PAUSED", "STOPPED", "MISSING").contains(state)
+                ? Optional.of("its connector " + source.workerName() + " is " + state)
+                : Optional.empty();
+    }
+
+    /** During a rolling upgrade, the connector may run on a node that ends no epochs. */
+    private void awaitMarker(CatalogEntry source, SourceDatabase database) {
         LogReader log = resources.topics.reader(SourceDatabase.markerTopic(Topics.of(source.name())), 0);
         PartitionReader markers = new PartitionReader(log, log.endOffset(LogReader.Isolation.READ_COMMITTED));
         String token = UUID.randomUUID().toString();
@@ -117,10 +194,7 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
         await(source, () -> hasMarker(markers, token), () -> {
             // A marker is lost if it precedes the replication slot.
             database.writeMarker(token);
-            LocalRest.Status status = resources.rest.connectorStatus(connector);
-            return Set.of("FAILED", "PAUSED", "STOPPED", "MISSING").contains(status.state())
-                    ? Optional.of("its connector " + connector + " is " + status.state())
-                    : Optional.empty();
+            return connectorFailure(source);
         });
         source.topics().keySet().forEach(topic -> awaitStable(source, topic));
     }

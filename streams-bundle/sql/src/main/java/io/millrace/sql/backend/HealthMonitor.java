@@ -70,6 +70,7 @@ final class HealthMonitor implements AutoCloseable {
                     resources.databases.check(entry);
                 }
             }
+            resources.rebuilds.run();
             for (CatalogEntry entry : resources.catalog.read().all()) {
                 if (entry.hasConnector() || entry.dataflow() != null) {
                     statuses.put(entry.id(), ObjectStatus.read(resources, entry));
@@ -105,6 +106,7 @@ final class HealthMonitor implements AutoCloseable {
     List<HealthCheck.Finding> findings() {
         List<HealthCheck.Finding> findings = new ArrayList<>();
         Optional.ofNullable(failure)
+                .or(resources.log::failure)
                 .ifPresent(text ->
                         findings.add(new HealthCheck.Finding("sql", "catalog", HealthCheck.State.DEGRADED, text)));
         for (ObjectStatus status : statuses.values()) {

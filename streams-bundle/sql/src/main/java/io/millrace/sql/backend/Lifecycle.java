@@ -22,12 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +82,7 @@ record Lifecycle(Resources resources) {
                 resources.rest.createConnector(entry.workerName(), "the SQL " + entry.describe(), parts.connector);
             }
             resources.catalog.update(catalog -> {
-                if (current(catalog, entry)
+                if (catalog.current(entry)
                         .filter(stored -> stored.status() == CatalogEntry.Status.CREATING)
                         .isEmpty()) {
                     throw SqlState.SERIALIZATION_FAILURE.error(
@@ -108,16 +108,10 @@ record Lifecycle(Resources resources) {
         return SqlState.DUPLICATE_TABLE.error("topic \"" + topic + "\" already exists");
     }
 
-    private static Optional<CatalogEntry> current(Catalog catalog, CatalogEntry entry) {
-        return Optional.ofNullable(catalog.entries().get(entry.name()))
-                .filter(stored -> stored.id().equals(entry.id()));
-    }
-
-    private void createJob(ViewJob job) {
+    /** Does nothing if the job exists. */
+    void createJob(ViewJob job) {
         try {
-            if (!resources.node.require(BuiltInJobs.class).create(job.name(), ViewJob.KIND, job.config())) {
-                throw SqlState.DUPLICATE_OBJECT.error("job " + job.name() + " already exists");
-            }
+            resources.node.require(BuiltInJobs.class).create(job.name(), ViewJob.KIND, job.config());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -181,12 +175,9 @@ record Lifecycle(Resources resources) {
         }
         Set<String> topics = new TreeSet<>();
         if (entry.dataflow() != null) {
-            deleteJob(worker);
-            resources.node.logs().topics().stream()
-                    .filter(topic ->
-                            topic.matches(Pattern.quote(worker) + "-(\\d+|job\\.checkpoint)-(changelog|repartition)"))
-                    .forEach(topics::add);
-            resources.topics.deleteGroup(worker);
+            IntStream.rangeClosed(0, entry.dataflow().revisionNumber())
+                    .mapToObj(entry::jobName)
+                    .forEach(this::removeJob);
         }
         entry.topics()
                 .forEach((topic, id) -> resources
@@ -197,11 +188,21 @@ record Lifecycle(Resources resources) {
         if (!topics.isEmpty()) {
             resources.topics.delete(topics);
         }
+        resources.log.remove(Exprs.concat(
+                List.of(entry.id(), worker), List.copyOf(entry.topics().values())));
         resources.catalog.update(catalog ->
-                current(catalog, entry).isPresent() ? List.of(new CatalogTopic.Change(entry.name(), null)) : List.of());
+                catalog.current(entry).isPresent() ? List.of(new CatalogTopic.Change(entry.name(), null)) : List.of());
         Catalog remaining = resources.catalog.read();
         resources.closeWritersExcept(remaining);
         resources.health.forgetAllExcept(remaining);
+    }
+
+    void removeJob(String job) {
+        deleteJob(job);
+        resources.topics.deleteGroup(job);
+        resources.topics.delete(resources.node.logs().topics().stream()
+                .filter(topic -> topic.matches(Pattern.quote(job) + "-(\\d+|job\\.checkpoint)-(changelog|repartition)"))
+                .toList());
     }
 
     /** A node that still ran the job would create its topics again. */

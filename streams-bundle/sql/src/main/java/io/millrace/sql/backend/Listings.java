@@ -12,9 +12,13 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TextFormat;
+import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,14 +43,14 @@ record Listings(Resources resources, Permissions permissions) {
             case TOPIC -> List.of(new Column("name", SqlType.TEXT), new Column("partitions", SqlType.INT4));
             case VIEW -> texts("name");
             case TABLE -> texts("name", "topic");
-            case SOURCE -> texts("name", "state", "relations", "connector", "error");
+            case SOURCE -> texts("name", "state", "relations", "connector", "error", "history");
             case MATERIALIZED_VIEW, SINK ->
                 Stream.of(
                                 texts("name", "state", "job"),
                                 Stream.of("lag", "late_rows", "bad_rows")
                                         .map(name -> new Column(name, SqlType.INT8))
                                         .toList(),
-                                texts("error"))
+                                texts("error", "consistency"))
                         .flatMap(List::stream)
                         .toList();
         };
@@ -109,11 +113,34 @@ record Listings(Resources resources, Permissions permissions) {
                         .map(member -> member.relation().name().toString())
                         .collect(Collectors.joining(", "));
                 yield new Object[] {
-                    name, status.state(), relations, entry.hasConnector() ? entry.workerName() : null, error(status)
+                    name,
+                    status.state(),
+                    relations,
+                    entry.hasConnector() ? entry.workerName() : null,
+                    error(status),
+                    entry.hasConnector() ? history(entry) : null
                 };
             }
             case MATERIALIZED_VIEW, SINK -> jobRow(entry);
         };
+    }
+
+    private String history(CatalogEntry source) {
+        return resources
+                .rest
+                .get("connectors", source.workerName(), "config")
+                .map(config ->
+                        Duration.ofMillis(config.path(SourceCompactor.HISTORY).asLong(-1)))
+                .map(time -> time.isNegative()
+                        ? "unlimited"
+                        : TextFormat.format(
+                                SqlType.INTERVAL,
+                                new Interval(
+                                        0,
+                                        (int) time.toDays(),
+                                        time.minusDays(time.toDays()).toMillis() * 1000),
+                                ZoneOffset.UTC))
+                .orElse(null);
     }
 
     private Object[] jobRow(CatalogEntry entry) {
@@ -121,11 +148,12 @@ record Listings(Resources resources, Permissions permissions) {
         return new Object[] {
             entry.name().toString(),
             status.state(),
-            entry.workerName(),
+            entry.jobName(),
             status.lag(),
             status.rows().lateRows(),
             status.rows().badRows(),
-            error(status)
+            error(status),
+            entry.dataflow().isTransactional() ? "transactional" : "eventual"
         };
     }
 
@@ -133,7 +161,11 @@ record Listings(Resources resources, Permissions permissions) {
     private String error(ObjectStatus status) {
         boolean seesInput = seesInput(permissions, status.entry());
         return Stream.of(
-                        status.jobError(),
+                        seesInput
+                                        || status.jobError().isEmpty()
+                                        || status.jobError().startsWith("it runs with the rights")
+                                ? status.jobError()
+                                : "the reason needs Read on its inputs",
                         permissions.seesConnectors() ? status.connectorError() : "",
                         seesInput ? status.problem() : "",
                         seesInput ? status.rows().lastError() : "")

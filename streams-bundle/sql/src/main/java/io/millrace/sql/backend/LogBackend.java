@@ -11,19 +11,25 @@ import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.catalog.ScanBound;
+import io.millrace.sql.format.SchemaGuard;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.system.SystemRelations;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -34,6 +40,8 @@ final class LogBackend implements Backend {
     private final Permissions permissions;
     private final Relations relations;
     private final ReadWarnings warnings;
+    /** Several statements can be open at once, as the portals of a client. */
+    private final Map<Execution, Map<RelationName, ReadSnapshot.Pin>> snapshots = new WeakHashMap<>();
 
     private LogBackend(Resources resources, Permissions permissions) {
         this.resources = resources;
@@ -63,15 +71,58 @@ final class LogBackend implements Backend {
     }
 
     @Override
-    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
-        return reporting(() -> new TopicScan(
-                resources, permissions, readable(relation, columns, execution), columns, bounds, execution));
+    public Relation asSeenBy(RelationName view, Relation relation) {
+        return reporting(() -> resources.tables.asSeenBy(resources.catalog.read(), view, relation));
     }
 
-    private TopicFormat readable(Relation relation, List<Column> columns, Execution execution) {
+    @Override
+    public void beginScans(Set<RelationName> scanned, Execution execution) {
+        if (scanned.isEmpty()) {
+            return;
+        }
+        snapshots.put(execution, reporting(() -> {
+            Catalog catalog = resources.catalog.read();
+            return new ReadSnapshot(resources, execution)
+                    .choose(scanned.stream()
+                            .filter(name -> catalog.member(name)
+                                    .filter(member ->
+                                            permissions.allows(Permissions.Action.READ, Relations.resource(member)))
+                                    .isPresent())
+                            .collect(Collectors.toSet()));
+        }));
+    }
+
+    @Override
+    public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
+        return reporting(() -> relation.equals(SystemRelations.BAD_ROWS)
+                ? new BadRowListing(resources, permissions).scan(columns, execution)
+                : open(relation, columns, bounds, execution));
+    }
+
+    private TopicScan open(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
         TopicFormat format = relations.readable(relation);
-        warnings.send(relation.name(), format.topic(), columns, execution);
-        return format;
+        warnings.send(relation.name(), format.topic(), execution);
+        return new TopicScan(
+                resources,
+                permissions,
+                new TopicScan.Target(
+                        relation.name(),
+                        format,
+                        columns,
+                        snapshots.getOrDefault(execution, Map.of()).get(relation.name())),
+                bounds,
+                execution);
+    }
+
+    private Cursor subscribe(Command.Subscribe subscribe, Execution execution) {
+        Relation relation = subscribe.relation();
+        beginScans(Set.of(relation.name()), execution);
+        return new Subscription(
+                resources,
+                permissions,
+                open(relation, relation.visibleColumns(), List.of(), execution),
+                subscribe,
+                execution);
     }
 
     @Override
@@ -103,18 +154,14 @@ final class LogBackend implements Backend {
             case Command.Delete delete ->
                 Result.done("DELETE " + writer(delete.table(), false).write(delete.plan(), true, false, execution));
             case Command.Flush _ -> new Flush(resources, permissions, execution).all();
-            case Command.Subscribe subscribe ->
-                Result.rows(
-                        describe(command),
-                        new Subscription(
+            case Command.Subscribe subscribe -> Result.rows(describe(command), subscribe(subscribe, execution));
+            case Command.AlterSource alter ->
+                new SourceAlteration(
                                 resources,
                                 permissions,
-                                readable(
-                                        subscribe.relation(),
-                                        subscribe.relation().visibleColumns(),
-                                        execution),
-                                subscribe,
-                                execution));
+                                new SourceCreation(resources, permissions, relations, execution),
+                                execution)
+                        .run(alter.statement());
             case Command.ShowObjects show -> listings.objects(show.kind());
             case Command.ShowCreate show -> listings.statement(show.kind(), show.name());
             case Command.Explain explain -> Listings.plan(creation.dataflow(explain.command()));
@@ -146,6 +193,8 @@ final class LogBackend implements Backend {
             return action.get();
         } catch (AuthorizationException e) {
             throw new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, e.getMessage(), e);
+        } catch (SchemaGuard.MismatchException e) {
+            throw new SqlException(SqlState.DATATYPE_MISMATCH, e.getMessage(), e);
         } catch (HttpError e) {
             throw new SqlException(
                     e.status() == 403 ? SqlState.INSUFFICIENT_PRIVILEGE : SqlState.SYSTEM_ERROR, e.getMessage(), e);

@@ -2,6 +2,7 @@ package io.millrace.sql.backend;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.database.event.CommitMarker;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Problems;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The condition of a source, materialized view or sink.
@@ -36,16 +38,16 @@ record ObjectStatus(
                 entry.hasConnector() ? resources.rest.connectorStatus(worker) : new LocalRest.Status(RUNNING, "");
         JsonNode job = entry.dataflow() == null
                 ? MissingNode.getInstance()
-                : resources.rest.get("jobs", worker).orElse(MissingNode.getInstance());
+                : resources.rest.get("jobs", entry.jobName()).orElse(MissingNode.getInstance());
         String jobState = job.path("state").asText(entry.dataflow() == null ? RUNNING : "MISSING");
         long lag = job.path("lag").asLong();
         if (entry.dataflow() != null && entry.hasConnector()) {
             lag += unwritten(resources.topics, entry);
         }
         String state = jobState.equals(RUNNING) ? connector.state() : jobState;
-        String part = jobState.equals(RUNNING) ? "its connector " : "its job ";
+        String part = jobState.equals(RUNNING) ? "its connector " + worker : "its job " + entry.jobName();
         String ofPart = STOPPED.contains(state)
-                ? part + worker + " is " + state + (state.equals("MISSING") ? "; drop it and create it again" : "")
+                ? part + " is " + state + (state.equals("MISSING") ? "; drop it and create it again" : "")
                 : connector.detail().isEmpty() ? "" : "its connector " + worker + " keeps failing";
         // A change in a database explains why a view or sink has stopped, but affects only some tables of a source.
         String problem = resources
@@ -70,7 +72,7 @@ record ObjectStatus(
     static Problems rows(Resources resources, CatalogEntry entry) {
         return entry.dataflow() == null
                 ? Problems.NONE
-                : Listings.problems(resources.topics.committed(entry.workerName()));
+                : Listings.problems(resources.topics.committed(entry.jobName()));
     }
 
     /** Counts from the first record that the sink's connector has not written, because it does not commit past markers. */
@@ -85,7 +87,19 @@ record ObjectStatus(
                 new PartitionReader(topics.reader(topic, 0), committed == null ? 0 : committed.offset());
         long end = reader.stableOffset();
         var first = reader.next(end, new Cancellation());
-        return first == null ? 0 : Math.max(1, end - 1 - first.offset());
+        boolean marked = sink.dataflow().isTransactional();
+        if (marked
+                && committed != null
+                && first != null
+                && first.hasKey()
+                && Utils.utf8(first.key()).equals(CommitMarker.KEY)) {
+            first = reader.next(end, new Cancellation());
+        }
+        return first == null ? 0 : Math.max(1, end - (marked ? 2 : 1) - first.offset());
+    }
+
+    boolean isStopped() {
+        return STOPPED.contains(state) || !connectorError.isEmpty();
     }
 
     /** Returns what a reader of the object must know; empty if it is healthy. */

@@ -1,8 +1,13 @@
 package io.millrace.sql.backend;
 
 import io.millrace.sql.platform.Topics;
+import io.millrace.sql.type.DateTimes;
+import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TextFormat;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +44,27 @@ record Options(Map<String, String> given) {
         return text == null ? otherwise : value;
     }
 
+    /** Returns an interval in milliseconds, or -1 for {@code 'unlimited'}. */
+    long millis(String name, String otherwise) {
+        String text = given.getOrDefault(name, otherwise).strip();
+        if (text.equalsIgnoreCase("unlimited")) {
+            return -1;
+        }
+        try {
+            Interval interval = (Interval) TextFormat.parse(SqlType.INTERVAL, text, ZoneOffset.UTC);
+            long millis =
+                    (interval.months() * 31L + interval.days()) * (DateTimes.DAY / 1000) + interval.micros() / 1000;
+            // A bare number would count seconds, and delete more than its author meant to.
+            if (millis >= 0 && !text.matches("[+\\d.]+")) {
+                return millis;
+            }
+        } catch (SqlException _) {
+            // Reported below.
+        }
+        throw SqlState.INVALID_PARAMETER_VALUE.error(
+                "option " + name + " must be an interval such as '7 days', or 'unlimited'");
+    }
+
     /** The first choice is the default. */
     String choice(String name, String... choices) {
         String value = given.getOrDefault(name, choices[0]).toLowerCase(Locale.ROOT);
@@ -61,12 +87,15 @@ record Options(Map<String, String> given) {
     }
 
     /** Returns the settings of a topic that keeps rows for ever, or for {@code retention_ms}. */
-    Map<String, String> topicConfig(boolean keyed) {
+    Map<String, String> topicConfig(boolean keyed, boolean hasEpochs) {
         if (keyed && has("retention_ms")) {
             throw SqlState.INVALID_PARAMETER_VALUE.error(
                     "option retention_ms applies only to append-only rows without a key");
         }
         Map<String, String> config = new HashMap<>(keyed ? Topics.COMPACTED : Topics.RETAINED);
+        if (keyed && hasEpochs) {
+            config.put(NodeEpochs.COMPACTION_LAG, Long.toString(NodeEpochs.COMPACTION_LAG_MILLIS));
+        }
         if (has("retention_ms")) {
             config.put("retention.ms", Long.toString(number("retention_ms", 0, 1, Long.MAX_VALUE)));
         }

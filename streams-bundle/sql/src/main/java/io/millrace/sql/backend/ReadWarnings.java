@@ -3,10 +3,8 @@ package io.millrace.sql.backend;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.platform.Permissions;
-import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -25,7 +23,7 @@ final class ReadWarnings {
     }
 
     /** Call after the caller's right to read the topic was checked. */
-    void send(RelationName relation, String topic, List<Column> columns, Execution execution) {
+    void send(RelationName relation, String topic, Execution execution) {
         if (!checked.computeIfAbsent(execution, _ -> new HashSet<>()).add(topic)) {
             return;
         }
@@ -43,8 +41,9 @@ final class ReadWarnings {
                                 : "it or one of its inputs has stopped or lacks rows")
                         .stream());
         resources
-                .databases
-                .drift(topic, columns)
+                .tables
+                .find(topic)
+                .flatMap(table -> table.stopReason(relation))
                 .or(upstream::findFirst)
                 .ifPresent(reason -> execution.notice(relation + " may be stale or incomplete; " + reason));
     }

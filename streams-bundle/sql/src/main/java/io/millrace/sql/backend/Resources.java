@@ -1,7 +1,11 @@
 package io.millrace.sql.backend;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.broker.Identity;
+import io.millrace.api.capture.ConnectorVariables;
 import io.millrace.api.config.NodeConfig;
+import io.millrace.sql.database.Database;
+import io.millrace.sql.epoch.EpochLog;
 import io.millrace.sql.format.RegistryJson;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.job.Host;
@@ -14,13 +18,17 @@ import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
+import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.state.StateSpace;
 import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
 import io.millrace.streams.flow.FlowProgram;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.config.ConfigException;
 import org.osgi.framework.BundleContext;
 
 /** What all sessions and views of a node share. Thread-safe. */
@@ -35,6 +43,9 @@ final class Resources implements Host, AutoCloseable {
     final Topics topics;
     final LocalRest rest;
     final CatalogTopic catalog;
+    final EpochLog log;
+    final SourceTables tables = new SourceTables(this);
+    final Rebuilds rebuilds = new Rebuilds(this);
     final DatabaseWatch databases;
     final HealthMonitor health = new HealthMonitor(this);
     private final StateSpace space;
@@ -47,7 +58,8 @@ final class Resources implements Host, AutoCloseable {
         topics = new Topics(node);
         rest = new LocalRest(node);
         catalog = new CatalogTopic(node);
-        databases = new DatabaseWatch(rest);
+        databases = new DatabaseWatch(this);
+        log = new EpochLog(node);
         long heap = Runtime.getRuntime().maxMemory();
         space = new StateSpace(
                 NodeConfig.of(context).data().resolve("sql/state"),
@@ -74,25 +86,66 @@ final class Resources implements Host, AutoCloseable {
         String output = job.dataflow().output().topic();
         try {
             job.dataflow().topics().forEach(topic -> creator.require(Permissions.Action.READ, topic));
-            if (!output.startsWith(job.name())) {
+            if (!output.equals(job.name().replaceFirst("-r\\d+$", "") + "-output")) {
                 creator.require(Permissions.Action.WRITE, output);
             }
-            return databases.drift(job.dataflow());
         } catch (SqlException e) {
             return Optional.of("it runs with the rights of its creator; " + e.getMessage());
         }
+        Catalog current = job.dataflow().isTransactional()
+                        || job.dataflow()
+                                .reads()
+                                .anyMatch(read -> read.format().envelope() == TopicFormat.Envelope.DEBEZIUM)
+                ? catalog.read()
+                : Catalog.EMPTY;
+        return view(current, job).flatMap(view -> Rebuilds.denial(view, job).or(() -> tables.obstacle(current, view)));
+    }
+
+    private static Optional<CatalogEntry> view(Catalog catalog, ViewJob job) {
+        return catalog.entries().values().stream()
+                .filter(entry -> entry.dataflow() != null && job.name().startsWith(entry.workerName()))
+                .findFirst();
     }
 
     @Override
-    public Optional<RelationName> databaseTable(TopicFormat format) {
-        return format.envelope() != TopicFormat.Envelope.DEBEZIUM
-                ? Optional.empty()
-                : catalog.read().all().stream()
-                        .filter(CatalogEntry::hasConnector)
-                        .flatMap(entry -> entry.members().stream())
-                        .filter(member -> member.format().equals(format))
-                        .map(member -> member.relation().name())
-                        .findFirst();
+    public Optional<RelationName> databaseTable(ViewJob job, TopicFormat format) {
+        Catalog current = format.envelope() == TopicFormat.Envelope.DEBEZIUM ? catalog.read() : Catalog.EMPTY;
+        return view(current, job).flatMap(view -> SourceTables.name(current, view, format));
+    }
+
+    @Override
+    public String resultKey(ViewJob job) {
+        return catalog.read().topicOwner(job.dataflow().output().topic()).isPresent()
+                ? Host.super.resultKey(job)
+                : job.name();
+    }
+
+    @Override
+    public NodeEpochs epochs() {
+        return new NodeEpochs(this);
+    }
+
+    /** Only for callers who may configure connectors, or for the settings of one. */
+    String resolve(String text) {
+        try {
+            return text.contains("${") ? node.require(ConnectorVariables.class).resolve(text) : text;
+        } catch (ConfigException e) {
+            throw SqlState.INVALID_PARAMETER_VALUE.error(Secrets.mask(e.getMessage()));
+        }
+    }
+
+    SourceServer connect(String url) {
+        return Database.parse(resolve(url)).asSource();
+    }
+
+    SourceServer connect(CatalogEntry source) {
+        return connect(connectorConfig(source).path("database.url").asText());
+    }
+
+    JsonNode connectorConfig(CatalogEntry entry) {
+        return rest.get("connectors", entry.workerName(), "config")
+                .orElseThrow(() -> SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+                        "the connector of " + entry.describe() + " does not exist"));
     }
 
     TableWriter writer(CatalogEntry table) {
@@ -118,6 +171,7 @@ final class Resources implements Host, AutoCloseable {
         health.close();
         closeWritersExcept(Catalog.EMPTY);
         catalog.close();
+        log.close();
         node.close();
     }
 }

@@ -1,9 +1,12 @@
 package io.millrace.sql.backend;
 
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.TableDefinition;
+import io.millrace.sql.database.SinkDatabase;
+import io.millrace.sql.database.SourceDatabase;
 import io.millrace.sql.format.ColumnInference;
 import io.millrace.sql.format.FieldNames;
 import io.millrace.sql.format.RecordField;
@@ -11,24 +14,32 @@ import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.platform.Topics;
-import io.millrace.sql.postgres.Database;
-import io.millrace.sql.postgres.SourceDatabase;
+import io.millrace.sql.source.SourceServer;
+import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.source.TableLayout;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Turns CREATE SOURCE into relations, and for a database into topics and a connector. */
 record SourceCreation(Resources resources, Permissions permissions, Relations relations, Execution execution) {
     private static final Map<String, String> MARKERS =
             Map.of("cleanup.policy", "delete", "retention.ms", "3600000", "segment.ms", "3600000");
 
+    /** By default a snapshot buffers some 20,000 rows, which leave views no room on a smaller heap. */
+    private static final long SMALL_HEAP_BYTES = 400L << 20;
+
     List<CatalogEntry.Member> databaseSource(Command.CreateSource create, Lifecycle.Parts parts) {
         permissions.requireConnectors();
-        Options options = Options.of(create.options(), "tables");
+        Options options = Options.of(create.options(), "tables", "history");
         if (!create.definition().columns().isEmpty()
                 || create.definition().watermark() != null
                 || !create.name().equals(RelationName.of(create.name().name()))) {
@@ -37,32 +48,90 @@ record SourceCreation(Resources resources, Permissions permissions, Relations re
                             + " tables");
         }
         String prefix = Topics.of(create.name());
-        List<SourceDatabase.Table> tables =
-                new SourceDatabase(Database.parse(create.url())).tables(options.list("tables"), execution::notice);
+        long history = options.millis("history", resources.node.hasBoundedDefaults() ? "7 days" : "unlimited");
         List<CatalogEntry.Member> members = new ArrayList<>();
-        for (SourceDatabase.Table table : tables) {
-            String topic = SourceDatabase.topic(prefix, table.schema(), table.name());
-            permissions.require(Permissions.Action.CREATE, topic);
-            permissions.require(Permissions.Action.WRITE, topic);
-            // One partition orders a TRUNCATE with the rows. Compaction would remove the large values that updates
-            // omit.
-            parts.topics.add(new Lifecycle.Topic(topic, 1, Topics.RETAINED));
-            TopicFormat format =
-                    new TopicFormat(topic, TopicFormat.Envelope.DEBEZIUM, table.key(), false, table.encodings(), null);
-            RelationName name =
-                    new RelationName(create.name().name(), new RelationName(table.schema(), table.name()).toString());
-            members.add(new CatalogEntry.Member(
-                    new Relation(
-                            name,
-                            Relation.Kind.SOURCE,
-                            Relations.withRecordFields(table.columns()),
-                            format.keyNames(),
-                            null),
-                    format));
+        Map<String, RelationName> captured = new LinkedHashMap<>();
+        try (SourceServer server = resources.connect(create.url())) {
+            for (TableLayout table : select(server, options.list("tables"))) {
+                String topic = server.topic(prefix, table.name());
+                parts.topics.add(tableTopic(topic, history));
+                members.addAll(SourceTable.of(table, SourceTable.Phase.SNAPSHOT)
+                        .members(create.name().name(), topic));
+                captured.put(topic, table.name());
+            }
+            if (server instanceof SourceDatabase) {
+                parts.topics.add(new Lifecycle.Topic(SourceDatabase.markerTopic(prefix), 1, MARKERS));
+            }
+            parts.connector = SinkDatabase.jsonConverters();
+            parts.connector.putAll(server.connectorConfig());
+            parts.connector.putAll(server.selection(prefix, captured));
         }
-        parts.topics.add(new Lifecycle.Topic(SourceDatabase.markerTopic(prefix), 1, MARKERS));
-        parts.connector = SourceDatabase.connectorConfig(create.url(), prefix, tables);
+        parts.connector.putAll(Map.of(
+                "database.url",
+                create.url(),
+                "topic.prefix",
+                prefix,
+                "topic.name.escape",
+                "true",
+                "skipped.operations",
+                "none",
+                "tombstones.on.delete",
+                "false",
+                SourceCompactor.HISTORY,
+                Long.toString(history)));
+        if (create.url().contains("${")) {
+            parts.connector.put(CaptureOwner.URL_HAS_VARIABLES, "true");
+        }
+        if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES) {
+            parts.connector.putAll(
+                    Map.of("snapshot.fetch.size", "1024", "max.queue.size", "1024", "max.batch.size", "512"));
+        }
         return members;
+    }
+
+    /** One partition orders a TRUNCATE with the rows. */
+    Lifecycle.Topic tableTopic(String topic, long history) {
+        permissions.require(Permissions.Action.CREATE, topic);
+        permissions.require(Permissions.Action.WRITE, topic);
+        Map<String, String> config = new HashMap<>(Topics.RETAINED);
+        if (history >= 0) {
+            config.put("segment.bytes", Integer.toString(SourceCompactor.SEGMENT_BYTES));
+        }
+        return new Lifecycle.Topic(Topics.checked(topic), 1, config);
+    }
+
+    /**
+     * Returns the tables that can be followed exactly, and sends a notice for all that is left out or converted.
+     *
+     * @param wanted names, with their schema unless it is public; empty for all
+     */
+    List<TableLayout> select(SourceServer server, Set<String> wanted) {
+        Set<String> missing = new TreeSet<>(wanted);
+        List<TableLayout> tables = new ArrayList<>();
+        for (TableLayout table : server.tables()) {
+            RelationName name = table.name();
+            boolean named = missing.removeAll(List.of(name.toString(), name.schema() + "." + name.name()));
+            if (!named && !wanted.isEmpty()) {
+                continue;
+            }
+            if (table.obstacle() == null) {
+                tables.add(table);
+                table.fields().stream()
+                        .filter(field -> field.note() != null)
+                        .forEach(field ->
+                                execution.notice("column " + name.name() + "." + field.name() + " " + field.note()));
+            } else if (named) {
+                throw SqlState.FEATURE_NOT_SUPPORTED.error(
+                        "table " + name + " cannot be a source, because " + table.obstacle());
+            } else {
+                execution.notice("table " + name + " is left out, because " + table.obstacle());
+            }
+        }
+        if (!missing.isEmpty() || tables.isEmpty()) {
+            throw SqlState.UNDEFINED_TABLE.error("the database has no "
+                    + (missing.isEmpty() ? "table with a primary key" : "table " + String.join(", ", missing)));
+        }
+        return tables;
     }
 
     CatalogEntry.Member topicSource(Command.CreateSource create) {

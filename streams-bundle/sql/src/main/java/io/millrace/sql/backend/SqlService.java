@@ -1,5 +1,6 @@
 package io.millrace.sql.backend;
 
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.HealthCheck.Finding;
 import io.millrace.api.log.LocalLogs;
@@ -20,7 +21,8 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /** The entry to views and the catalog. It opens nothing before its first use. Thread-safe. */
-public final class SqlService implements Backend.Factory, FlowHost, HealthCheck, MeterSource, AutoCloseable {
+public final class SqlService
+        implements Backend.Factory, FlowHost, CaptureOwner, HealthCheck, MeterSource, AutoCloseable {
 
     private final BundleContext context;
     private Resources resources;
@@ -45,6 +47,11 @@ public final class SqlService implements Backend.Factory, FlowHost, HealthCheck,
     @Override
     public Backend open(Caller caller) {
         return LogBackend.open(resources(), caller);
+    }
+
+    @Override
+    public Optional<CaptureOwner.Session> open(Map<String, String> config, boolean hasOffset) {
+        return SourceSession.open(resources(), config, hasOffset);
     }
 
     @Override

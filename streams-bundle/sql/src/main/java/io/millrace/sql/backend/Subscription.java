@@ -5,19 +5,23 @@ import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Relation;
-import io.millrace.sql.format.TopicFormat;
-import io.millrace.sql.operator.Operator;
+import io.millrace.sql.epoch.Timeline;
 import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The rows of a relation, and then its changes until the statement is cancelled. An update is a - and then a +. */
 final class Subscription implements Cursor {
@@ -30,6 +34,10 @@ final class Subscription implements Cursor {
     private final String topic;
     private final Optional<String> topicId;
     private final boolean withSnapshot;
+    private final boolean withProgress;
+    /** Otherwise a batch ends at the stable offsets, which for a table are between two statements. */
+    private final boolean followsEpochs;
+
     private final Cancellation cancellation;
     private final TopicScan scan;
     private final Queue<Object[]> changes = new ArrayDeque<>();
@@ -37,22 +45,36 @@ final class Subscription implements Cursor {
     /** Null during the snapshot. */
     private List<TopicScan.Part> parts;
 
+    /** Where the batch ends, or the last one did. */
+    private List<Long> ends;
+    /** The partitions before this one have reached their ends. */
+    private int index;
+
+    private boolean inBatch;
+    private boolean changed = true;
     private long checkedAt = System.nanoTime();
 
     Subscription(
             Resources resources,
             Permissions permissions,
-            TopicFormat format,
+            TopicScan scan,
             Command.Subscribe command,
             Execution execution) {
         this.resources = resources;
         this.permissions = permissions;
-        this.topic = format.topic();
+        this.topic = scan.target.format().topic();
         this.topicId = resources.topics.id(topic);
-        this.withSnapshot = Options.of(command.options(), "snapshot").isOnByDefault("snapshot");
+        Options options = Options.of(command.options(), "snapshot", "progress");
+        this.withSnapshot = options.isOnByDefault("snapshot");
+        this.withProgress = options.choice("progress", "false", "true").equals("true");
+        boolean transactional = resources.epochs().covers(resources.catalog.read(), scan.target.name());
+        if (withProgress && !transactional) {
+            throw SqlState.INVALID_PARAMETER_VALUE.error(
+                    "option progress needs a table, a database source or a transactional view");
+        }
+        this.followsEpochs = transactional && command.relation().kind() != Relation.Kind.TABLE;
         this.cancellation = execution.cancellation();
-        this.scan = new TopicScan(
-                resources, permissions, format, command.relation().visibleColumns(), List.of(), execution);
+        this.scan = scan;
     }
 
     static List<Column> columns(Relation relation) {
@@ -64,6 +86,7 @@ final class Subscription implements Cursor {
         change[0] = weight > 0 ? "+" : "-";
         System.arraycopy(row, 0, change, 1, row.length);
         changes.add(change);
+        changed = true;
     }
 
     @Override
@@ -72,35 +95,95 @@ final class Subscription implements Cursor {
             Object[] row = scan.next();
             if (row == null) {
                 parts = scan.follow(this::add);
+                ends = Exprs.map(parts, TopicScan.Part::end);
+                endBatch();
             } else if (withSnapshot) {
                 add(row, 1);
             }
         }
+        while (inBatch && changes.isEmpty()) {
+            if (index < parts.size()) {
+                index += scan.read(parts.get(index), ends.get(index)) ? 0 : 1;
+            } else {
+                endBatch();
+            }
+        }
         return !changes.isEmpty();
+    }
+
+    private void endBatch() {
+        inBatch = false;
+        scan.requireNoBadRows();
+        // After compaction, only a later batch completes the rows of a slow client.
+        if (withProgress
+                && changed
+                && parts.stream()
+                        .allMatch(part -> resources
+                                .epochs()
+                                .isIntact(scan.target.format(), part.number(), ends.get(part.number())))) {
+            Object[] progress = new Object[scan.target.columns().size() + 1];
+            progress[0] = "=";
+            changes.add(progress);
+            changed = false;
+        }
     }
 
     @Override
     public Object[] next() {
         while (!ready()) {
             check();
-            for (TopicScan.Part part : parts) {
-                // Only an idle subscription waits, for each partition in turn.
-                if (part.reader()
-                        .await(Duration.ofMillis(
-                                changes.isEmpty()
-                                        ? Math.max(
-                                                1, (parts.size() == 1 ? WAIT_MILLIS : WAIT_MILLIS / 4) / parts.size())
-                                        : 0))) {
-                    long end = part.reader().stableOffset();
-                    boolean more = true;
-                    while (more && changes.size() < Operator.BATCH) {
-                        more = scan.read(part, end);
-                    }
-                }
+            List<Long> next = LogBackend.reporting(() -> followsEpochs ? awaitEpoch() : awaitRecords());
+            scan.followSchema();
+            if (isLater(next)) {
+                ends = next;
+                index = 0;
+                inBatch = true;
             }
-            scan.requireNoBadRows();
+        }
+        if (parts != null) {
+            check();
         }
         return changes.poll();
+    }
+
+    private boolean isLater(List<Long> next) {
+        return next.size() == ends.size() && IntStream.range(0, ends.size()).anyMatch(i -> next.get(i) > ends.get(i));
+    }
+
+    private List<Long> awaitEpoch() {
+        Timeline timeline = resources.log.timeline();
+        List<String> id = topicId.stream().toList();
+        Supplier<List<Long>> latest = () -> timeline.latest(id)
+                .map(snapshot -> snapshot.ends().get(id.getFirst()))
+                .orElse(ends);
+        Thread thread = Thread.currentThread();
+        Runnable wakeup = () -> LockSupport.unpark(thread);
+        timeline.listen(wakeup, id);
+        try {
+            if (!isLater(latest.get())) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS));
+            }
+            if (thread.isInterrupted()) {
+                throw Node.interrupted(new InterruptedException());
+            }
+            return latest.get();
+        } finally {
+            timeline.unlisten(wakeup);
+        }
+    }
+
+    /** Only an idle subscription waits, for each partition in turn. */
+    private List<Long> awaitRecords() {
+        Duration wait =
+                Duration.ofMillis(Math.max(1, (parts.size() == 1 ? WAIT_MILLIS : WAIT_MILLIS / 4) / parts.size()));
+        List<Long> next = new ArrayList<>(ends);
+        for (TopicScan.Part part : parts) {
+            if (part.reader().await(wait)) {
+                next.set(part.number(), part.reader().stableOffset());
+                wait = Duration.ZERO;
+            }
+        }
+        return next;
     }
 
     private void check() {

@@ -9,6 +9,7 @@ import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.format.RowEncoder;
 import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
@@ -19,8 +20,10 @@ import io.millrace.sql.state.State;
 import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RowCodec;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.Values;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -29,7 +32,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.Record;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs INSERT, UPDATE and DELETE on one table, each as one transaction and one at a time in the whole cluster. The copies
@@ -37,6 +43,7 @@ import org.apache.kafka.common.record.internal.Record;
  */
 final class TableWriter implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
     private static final byte[] KEYS = State.group(0, 0);
     private static final byte[] PRESENT = {1};
 
@@ -91,7 +98,20 @@ final class TableWriter implements AutoCloseable {
                 lock.unlock();
             }
         });
+        endEpoch();
         return rows.size();
+    }
+
+    /** Before the statement returns, so that views see a session's statements on several tables in their order. */
+    private void endEpoch() {
+        try {
+            Catalog catalog = resources.catalog.read();
+            catalog.owner(table.name())
+                    .filter(entry -> NodeEpochs.hasTransactionalReader(catalog, entry))
+                    .ifPresent(entry -> resources.epochs().endEpoch(entry, new Cancellation()));
+        } catch (KafkaException | UncheckedIOException | SqlException e) {
+            LOG.debug("the statement on {} is committed, and its views will end the epoch", table.name(), e);
+        }
     }
 
     private void catchUp(Cancellation cancellation) {

@@ -10,13 +10,16 @@ import io.millrace.sql.format.RecordField;
 import io.millrace.sql.format.RegistryJson;
 import io.millrace.sql.format.SchemaGuard;
 import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Context;
 import io.millrace.sql.operator.Receiver;
 import io.millrace.sql.operator.SourceOperator;
 import io.millrace.sql.platform.PartitionReader;
 import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.state.State;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
@@ -28,8 +31,16 @@ import org.apache.kafka.common.record.internal.Record;
 final class TopicScan implements Cursor {
 
     /** A partition, and the offset at which the scan ends. */
-    record Part(PartitionReader reader, SourceOperator source, long end) {}
+    record Part(int number, PartitionReader reader, SourceOperator source, long end) {}
 
+    /** @param pin null to read all that is committed */
+    record Target(RelationName name, TopicFormat format, List<Column> columns, ReadSnapshot.Pin pin) {}
+
+    final Target target;
+
+    private final Resources resources;
+    private final RegistryJson registry;
+    private final boolean isDatabaseTable;
     private final TopicFormat format;
     private final ScanRange range;
     private final Cancellation cancellation;
@@ -41,24 +52,29 @@ final class TopicScan implements Cursor {
     private boolean skipping;
     private int index;
     private Cursor folded;
+    /** Null unless it is known. */
+    private SourceTable table;
 
     TopicScan(
-            Resources resources,
-            Permissions permissions,
-            TopicFormat format,
-            List<Column> columns,
-            List<ScanBound> bounds,
-            Execution execution) {
-        this.format = format;
+            Resources resources, Permissions permissions, Target target, List<ScanBound> bounds, Execution execution) {
+        this.target = target;
+        this.resources = resources;
+        this.format = target.format;
         this.range = ScanRange.of(format, bounds);
         this.execution = execution;
         this.cancellation = execution.cancellation();
         this.context = new Context(new State(resources.space(), null));
-        RegistryJson registry = permissions.registry();
-        SchemaGuard guard = resources
-                .databaseTable(format)
-                .map(table -> new SchemaGuard(table, SqlState.DATATYPE_MISMATCH::error))
-                .orElse(null);
+        this.registry = permissions.registry();
+        this.isDatabaseTable = format.envelope() == TopicFormat.Envelope.DEBEZIUM
+                && resources
+                        .catalog
+                        .read()
+                        .owner(target.name)
+                        .filter(CatalogEntry::isDatabaseSource)
+                        .isPresent();
+        this.table = target.pin != null
+                ? target.pin.table()
+                : isDatabaseTable ? resources.tables.find(format.topic()).orElse(null) : null;
         int partitions = resources.topics.partitions(format.topic());
         for (int partition = 0; partition < partitions; partition++) {
             if (partition < range.min(RecordField.PARTITION) || partition > range.max(RecordField.PARTITION)) {
@@ -66,9 +82,13 @@ final class TopicScan implements Cursor {
             }
             LogReader log = resources.topics.reader(format.topic(), partition);
             // A commit returns before its marker is written, and a session must read its own writes.
-            long end = log.endOffset(
-                    format.own() ? LogReader.Isolation.READ_UNCOMMITTED : LogReader.Isolation.READ_COMMITTED);
-            long start = Math.max(log.startOffset(), range.min(RecordField.OFFSET));
+            long end = target.pin != null && partition < target.pin.ends().size()
+                    ? target.pin.ends().get(partition)
+                    : log.endOffset(
+                            format.own() ? LogReader.Isolation.READ_UNCOMMITTED : LogReader.Isolation.READ_COMMITTED);
+            long start = table != null
+                    ? table.offsets().start()
+                    : Math.max(log.startOffset(), range.min(RecordField.OFFSET));
             if (range.min(RecordField.TIMESTAMP) > 0) {
                 start = Math.max(
                         start,
@@ -79,17 +99,38 @@ final class TopicScan implements Cursor {
                                         range.min(RecordField.TIMESTAMP) / 1000)
                                 .orElse(end));
             }
-            SourceOperator source = new SourceOperator(
-                    partition,
-                    new RecordDecoder(format, columns, partition, registry, guard),
-                    format.isAppendOnly(),
-                    context,
-                    (row, weight) -> {
+            SourceOperator source =
+                    new SourceOperator(partition, decoder(partition), format.isAppendOnly(), context, (row, weight) -> {
                         appended = row;
                         changes.accept(row, weight);
                     });
             parts.add(new Part(
-                    new PartitionReader(log, start), source, Math.min(end - 1, range.max(RecordField.OFFSET)) + 1));
+                    partition,
+                    table == null ? new PartitionReader(log, start) : new PartitionReader(log, start).withoutGaps(),
+                    source,
+                    Math.min(end - 1, range.max(RecordField.OFFSET)) + 1));
+        }
+    }
+
+    private RecordDecoder decoder(int partition) {
+        SchemaGuard guard = !isDatabaseTable
+                ? null
+                : table == null ? new SchemaGuard(target.name) : table.guard(target.name, false);
+        return new RecordDecoder(format, target.columns, partition, registry, guard);
+    }
+
+    /** Applies the schema changes of a database's table, and fails if one of them stops this reader. */
+    void followSchema() {
+        SourceTable now =
+                isDatabaseTable ? resources.tables.find(format.topic()).orElse(table) : null;
+        if (now != null) {
+            now.obstacle(target.name, "", format, target.columns).ifPresent(reason -> {
+                throw SqlState.DATATYPE_MISMATCH.error(reason);
+            });
+            if (!now.equals(table)) {
+                table = now;
+                parts.forEach(part -> part.source.use(decoder(part.number)));
+            }
         }
     }
 
@@ -121,6 +162,10 @@ final class TopicScan implements Cursor {
             boolean more = true;
             while (more) {
                 more = read(part, part.end);
+            }
+            if (target.pin != null && !resources.epochs().isIntact(format, part.number, part.end)) {
+                throw SqlState.SERIALIZATION_FAILURE.error("the snapshot of " + target.name + " is too old; raise "
+                        + NodeEpochs.COMPACTION_LAG + " of its topic, or SET consistent_reads = off");
             }
             requireNoBadRows();
             folded = part.source.rows();

@@ -1,5 +1,6 @@
 package io.millrace.sql.dataflow;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.sql.format.RowFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,19 +16,33 @@ import java.util.stream.Stream;
  * @param steps           each after its inputs; the last one writes the result
  * @param inputPartitions the number of tasks of stage 0
  * @param partitions      the number of tasks of each later stage
+ * @param revision        null unless the view is transactional. Such a view reads in one task, and writes in one.
  */
-public record Dataflow(int version, List<Step> steps, int inputPartitions, int partitions) {
+public record Dataflow(
+        int version,
+        List<Step> steps,
+        int inputPartitions,
+        int partitions,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Revision revision) {
 
     static final int VERSION = 1;
+    static final int TRANSACTIONAL_VERSION = 2;
+
+    /**
+     * @param number how often the view was planned again, for wider columns
+     * @param active false until the job of the previous revision is gone
+     * @param zone the time zone of the session that created it
+     */
+    public record Revision(int number, boolean active, String zone) {}
 
     /** @param stage where it runs; for a shuffle, where its rows arrive */
     public record Step(int stage, List<Integer> inputs, Operation operation) {}
 
     public static Dataflow parse(String json) {
         int stored = StoredJson.tree(json).path("version").asInt();
-        if (stored != VERSION) {
-            throw new IllegalArgumentException("its plan has version " + stored + ", and this release reads version "
-                    + VERSION + "; upgrade the node");
+        if (stored != VERSION && stored != TRANSACTIONAL_VERSION) {
+            throw new IllegalArgumentException("its plan has version " + stored
+                    + ", and this release reads up to version " + TRANSACTIONAL_VERSION + "; upgrade the node");
         }
         return StoredJson.read(json, Dataflow.class);
     }
@@ -36,12 +51,20 @@ public record Dataflow(int version, List<Step> steps, int inputPartitions, int p
         return StoredJson.write(this);
     }
 
+    public boolean isTransactional() {
+        return revision != null;
+    }
+
+    public int revisionNumber() {
+        return revision == null ? 0 : revision.number;
+    }
+
     public int stages() {
         return steps.getLast().stage() + 1;
     }
 
     public int tasks(int stage) {
-        return stage == 0 ? inputPartitions : partitions;
+        return stage == 0 ? inputPartitions : isTransactional() && stage == stages() - 1 ? 1 : partitions;
     }
 
     public RowFormat output() {
@@ -52,7 +75,12 @@ public record Dataflow(int version, List<Step> steps, int inputPartitions, int p
         List<Step> changed = new ArrayList<>(steps);
         Step last = changed.removeLast();
         changed.add(new Step(last.stage(), last.inputs(), new Operation.Write(format)));
-        return new Dataflow(version, changed, inputPartitions, partitions);
+        return new Dataflow(version, changed, inputPartitions, partitions, revision);
+    }
+
+    public Dataflow activated() {
+        return new Dataflow(
+                version, steps, inputPartitions, partitions, new Revision(revision.number, true, revision.zone));
     }
 
     /** The topics that it reads. */

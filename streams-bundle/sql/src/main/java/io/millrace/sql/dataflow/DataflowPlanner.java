@@ -56,8 +56,20 @@ public final class DataflowPlanner {
 
     /** @throws SqlException if the plan cannot be maintained */
     public static Dataflow plan(Plan plan, Function<RelationName, Input> inputs, Target target, boolean emitOnClose) {
+        return plan(plan, inputs, target, emitOnClose, null);
+    }
+
+    /** @param revision null unless the view is transactional, which needs a plan without watermarks */
+    public static Dataflow plan(
+            Plan plan,
+            Function<RelationName, Input> inputs,
+            Target target,
+            boolean emitOnClose,
+            Dataflow.Revision revision) {
         int inputPartitions = maxPartitions(plan, inputs);
-        StepList steps = new StepList(inputPartitions, target.partitions() > 0 ? target.partitions() : inputPartitions);
+        StepList steps = new StepList(
+                revision == null ? inputPartitions : 1,
+                target.partitions() > 0 ? target.partitions() : inputPartitions);
         DataflowPlanner planner = new DataflowPlanner(inputs, emitOnClose, steps);
         Changes result = planner.plan(plan);
         if (emitOnClose && !planner.closesWindows) {
@@ -65,8 +77,8 @@ public final class DataflowPlanner {
                     "EMIT ON WINDOW CLOSE needs a session window, or a GROUP BY window_start or window_end, on a"
                             + " column with a WATERMARK");
         }
-        planner.write(result, plan, target);
-        return steps.finish();
+        planner.write(result, plan, target, revision != null);
+        return steps.finish(revision);
     }
 
     private static int maxPartitions(Plan plan, Function<RelationName, Input> inputs) {
@@ -319,7 +331,7 @@ public final class DataflowPlanner {
         return new Changes(step, input.stage(), node.types(), onClose, input.hashed(), input.key(), false, times);
     }
 
-    private void write(Changes result, Plan plan, Target target) {
+    private void write(Changes result, Plan plan, Target target, boolean inOneTask) {
         List<Integer> key =
                 result.key() == null ? null : result.key().stream().distinct().toList();
         Changes input = result;
@@ -330,6 +342,7 @@ public final class DataflowPlanner {
                     new Plan.TopN(result.placeholder(), columns, List.of(), 0, 1, Plan.Ranking.ROW_NUMBER, false),
                     result);
         }
+        input = inOneTask ? steps.gathered(input) : input;
         List<Boolean> nullable = Nullability.of(plan);
         List<Column> columns = IntStream.range(0, nullable.size())
                 .mapToObj(i -> new Column(

@@ -78,12 +78,22 @@ final class StepList {
                 input.times());
     }
 
-    Dataflow finish() {
+    /** Returns the input in the only task of its stage. */
+    Changes gathered(Changes input) {
+        return input.stage() == 0 ? input : shuffle(input, List.of(), input.stage() + 1);
+    }
+
+    Dataflow finish(Dataflow.Revision revision) {
         for (int i = 0; i < steps.size(); i++) {
             if (steps.get(i).operation() instanceof Operation.Read read && !watermarked.contains(i)) {
                 steps.set(i, new Dataflow.Step(0, List.of(), new Operation.Read(read.format(), read.columns(), -1)));
             }
         }
-        return new Dataflow(Dataflow.VERSION, List.copyOf(steps), inputPartitions, partitions);
+        return new Dataflow(
+                revision == null ? Dataflow.VERSION : Dataflow.TRANSACTIONAL_VERSION,
+                List.copyOf(steps),
+                inputPartitions,
+                partitions,
+                revision);
     }
 }

@@ -30,6 +30,9 @@ public final class ConnectTypes {
     /** PostgreSQL's {@code char(n)}, whose padding a cast to text removes. */
     public static final String PADDED = "Padded";
 
+    /** MySQL's {@code tinyint}, which Debezium writes as a boolean if the DDL called it one. */
+    public static final String TINYINT = "Tinyint";
+
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
 
     private ConnectTypes() {}
@@ -52,6 +55,7 @@ public final class ConnectTypes {
     static Object decode(String encoding, Object value) {
         try {
             return switch (value) {
+                case Boolean flag when encoding.equals(TINYINT) -> flag ? BigDecimal.ONE : BigDecimal.ZERO;
                 case BigDecimal number -> number(FieldType.parse(encoding), number);
                 case String text
                 when encoding.startsWith("Decimal:") ->

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,8 @@ final class JsonMembers {
     private final byte[][] names;
     /** The indexes of the names that also match in another case. */
     private final Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    private final Map<String, Integer> aliases = new HashMap<>();
     /** The ranges of the values of such matches, and their number. */
     private final int[] otherStarts;
 
@@ -54,6 +57,11 @@ final class JsonMembers {
                 .toArray(byte[][]::new);
         starts = new int[names.size()];
         ends = new int[names.size()];
+    }
+
+    /** Lets another member stand in for one that is missing. Call it before the first scan. */
+    void alias(String name, int index) {
+        aliases.put(name, index);
     }
 
     /** @throws SqlException if the range is not an object */
@@ -141,12 +149,13 @@ final class JsonMembers {
         return lastIndexes[count];
     }
 
-    /** Returns -1 for no match, and -2 minus the index for a match in another case. */
+    /** Returns -1 for no match, and -2 minus the index for a match in another case or of an alias. */
     private int indexOf(int start, int end) {
         int exact = exactIndexOf(start, end);
-        return exact >= 0 || anyCase.isEmpty()
+        Map<String, Integer> others = aliases.isEmpty() ? anyCase : aliases;
+        return exact >= 0 || others.isEmpty()
                 ? exact
-                : -2 - anyCase.getOrDefault(JsonValues.string(json, start, end), -1);
+                : -2 - others.getOrDefault(JsonValues.string(json, start, end), -1);
     }
 
     private int exactIndexOf(int start, int end) {

@@ -2,6 +2,7 @@ package io.millrace.sql.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.database.event.ColumnHeader;
 import io.millrace.database.event.Unavailable;
 import io.millrace.sql.state.Bags;
@@ -46,6 +47,12 @@ public final class RecordDecoder {
         record Delete(byte[] key) implements Change {}
 
         record Truncate() implements Change {}
+
+        /** Changes one copy of a row in a table without a key. Each is a {@link Put}, an {@link Unreadable} or null. */
+        record Replace(Change removed, Change added) implements Change {}
+
+        /** The event has an earlier schema, and a snapshot follows. */
+        record Superseded() implements Change {}
     }
 
     private final TopicFormat format;
@@ -106,11 +113,22 @@ public final class RecordDecoder {
             }
             open(record.value());
             if (format.envelope() == TopicFormat.Envelope.DEBEZIUM) {
+                if (isKeyless()
+                        && (record.offset() < guard.snapshot()
+                                || Stream.of(record.headers())
+                                        .anyMatch(header -> header.key().equals(CaptureOwner.IN_SNAPSHOT)))) {
+                    return new Change.Superseded();
+                }
                 event.scan(json, start, end);
                 if (event.start(OPERATION) >= 0
                         && event.end(OPERATION) - event.start(OPERATION) == 3
                         && json[event.start(OPERATION) + 1] == 't') {
                     return new Change.Truncate();
+                }
+                if (isKeyless()) {
+                    Change added = copy(record, AFTER);
+                    exactValues = Map.of();
+                    return new Change.Replace(copy(record, BEFORE), added);
                 }
                 int image = event.isObject(AFTER) ? AFTER : BEFORE;
                 if (!event.isObject(image) || format.key().isEmpty()) {
@@ -123,8 +141,34 @@ public final class RecordDecoder {
                 }
             }
             return put(record, format.own() ? recordKey(record) : key(record));
+        } catch (SqlException | SchemaGuard.MismatchException e) {
+            if (guard != null && SchemaGuard.originalOffset(record) < guard.snapshot()) {
+                return new Change.Superseded();
+            }
+            throw e instanceof SqlException unreadable ? located(record, unreadable) : e;
+        }
+    }
+
+    /** Whether it reads a database's table that has no key. */
+    public boolean isKeyless() {
+        return guard != null && format.key().isEmpty();
+    }
+
+    /** The row is its own key. An error names no offset, so that it is the same when the row is removed. */
+    private Change copy(Record record, int image) {
+        if (!event.isObject(image)) {
+            return null;
+        }
+        start = event.start(image);
+        end = event.end(image);
+        try {
+            Object[] row = rowColumns.read(record);
+            if (Arrays.asList(row).contains(UNCHANGED)) {
+                throw SqlState.DATA_EXCEPTION.error("a change event lacks a large value");
+            }
+            return new Change.Put(Bags.checked(RowCodec.encode(row)), row);
         } catch (SqlException e) {
-            throw located(record, e);
+            return new Change.Unreadable(null, e);
         }
     }
 
@@ -201,20 +245,31 @@ public final class RecordDecoder {
 
     private void readHeaders(Record record) {
         exactValues = Map.of();
+        // A database's event without the header has no such column any more.
+        byte[] types = guard == null ? typesHeader : null;
         for (Header header : record.headers()) {
             if (header.key().equals(ColumnHeader.VALUES) && header.value() != null) {
-                exactValues = ConnectTypes.pairs(header.value());
-            } else if (header.key().equals(ColumnHeader.TYPES)
-                    && header.value() != null
-                    && record.hasValue()
-                    && !Arrays.equals(header.value(), typesHeader)) {
-                Map<String, String> encodings = new HashMap<>(format.encodings());
-                encodings.putAll(ConnectTypes.pairs(header.value()));
-                typesHeader = header.value();
-                rowColumns.use(encodings);
-                keyColumns.use(encodings);
+                exactValues = byColumn(header.value());
+            } else if (header.key().equals(ColumnHeader.TYPES) && header.value() != null) {
+                types = header.value();
             }
         }
+        if (record.hasValue() && !Arrays.equals(types, typesHeader)) {
+            Map<String, String> encodings = new HashMap<>(format.encodings());
+            encodings.putAll(types == null ? Map.of() : byColumn(types));
+            typesHeader = types;
+            rowColumns.use(encodings);
+            keyColumns.use(encodings);
+        }
+    }
+
+    private Map<String, String> byColumn(byte[] header) {
+        Map<String, String> pairs = ConnectTypes.pairs(header);
+        if (guard != null) {
+            Map.copyOf(pairs)
+                    .forEach((field, value) -> guard.names(field).forEach(name -> pairs.putIfAbsent(name, value)));
+        }
+        return pairs;
     }
 
     private final class Columns {
@@ -235,6 +290,11 @@ public final class RecordDecoder {
                             .mapToObj(i -> fields[i] == null ? columns.get(i).name() : null)
                             .toList(),
                     name -> FieldNames.ignoresCase(format.encodings(), name));
+            for (int i = 0; i < fields.length && guard != null; i++) {
+                for (String name : guard.names(columns.get(i).name())) {
+                    members.alias(name, i);
+                }
+            }
             readsValue = Stream.of(fields).anyMatch(Objects::isNull);
             use(format.encodings());
         }
@@ -257,7 +317,7 @@ public final class RecordDecoder {
                 try {
                     row[i] = fields[i] != null
                             ? fields[i].read(record, partition, registry)
-                            : json == null ? null : value(i);
+                            : json == null ? null : value(i, record);
                 } catch (SqlException e) {
                     throw new SqlException(e.state(), "column " + columns.get(i).name() + ": " + e.getMessage(), e);
                 }
@@ -269,7 +329,7 @@ public final class RecordDecoder {
             return row;
         }
 
-        private Object value(int index) {
+        private Object value(int index, Record record) {
             int from = members.start(index);
             int to = members.end(index);
             boolean isEvent = format.envelope() == TopicFormat.Envelope.DEBEZIUM;
@@ -286,7 +346,9 @@ public final class RecordDecoder {
                 return UNCHANGED;
             }
             if (guard != null) {
-                return guard.read(columns.get(index), readers[index], json, from, to);
+                return from < 0
+                        ? guard.missing(columns.get(index), readers[index], record)
+                        : guard.read(columns.get(index), readers[index], json, from, to);
             }
             return from < 0 ? null : readers[index].read(json, from, to);
         }

@@ -1,6 +1,7 @@
 package io.millrace.sql.job;
 
 import io.millrace.api.broker.Identity;
+import io.millrace.sql.epoch.Epochs;
 import io.millrace.sql.format.RegistryJson;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.state.StateSpace;
@@ -12,12 +13,19 @@ public interface Host {
 
     StateSpace space();
 
+    Epochs epochs();
+
     /** Returns a reader for the schemas that the principal may see; null stands for the platform. */
     RegistryJson registry(Identity principal);
 
-    /** Returns the table of a database source that has this format, if any. */
-    default Optional<RelationName> databaseTable(TopicFormat format) {
+    /** Returns the table of a database source that the job reads with this format, if any. */
+    default Optional<RelationName> databaseTable(ViewJob job, TopicFormat format) {
         return Optional.empty();
+    }
+
+    /** Returns the key of the job's results in the epoch log: the id of its topic, unless other sinks may share that. */
+    default String resultKey(ViewJob job) {
+        return epochs().id(job.dataflow().output().topic());
     }
 
     /** Returns why the job must wait: its creator may no longer run it, or a table that it reads has changed. */

@@ -72,7 +72,7 @@ final class Shuffle implements Operator {
             partition = gathers ? 0 : partition(RowCodec.key(keys.apply(row)));
             encoded = Bags.checked(RowCodec.encode(row));
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(e, weight, null, List.of());
             return;
         }
         int length = Long.BYTES + Integer.BYTES + encoded.length;

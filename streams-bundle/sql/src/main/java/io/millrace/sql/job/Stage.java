@@ -15,7 +15,6 @@ import io.millrace.sql.operator.TopNOperator;
 import io.millrace.sql.operator.WindowFunctionOperator;
 import io.millrace.sql.operator.WriteOperator;
 import io.millrace.sql.plan.Plan;
-import io.millrace.streams.flow.Output;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -23,22 +22,24 @@ import java.util.List;
 /** The operators of one stage in one task, connected to each other. */
 final class Stage {
 
-    /** Sends a record in the task's transaction. */
+    /** Sends a record to a task of a later stage. */
     interface Sender {
-        void send(String topic, int partition, byte[] key, byte[] value);
+        void send(int stage, int task, byte[] value);
     }
 
     private final ViewJob job;
     private final int task;
     private final Context context;
     private final Sender sender;
+    private final WriteOperator.Target result;
 
     /** By step: who takes its rows in this stage, or null. */
     private final Receiver[] receivers;
 
     private final Deque<Operator> operators = new ArrayDeque<>();
 
-    Stage(ViewJob job, int number, int task, Context context, Sender sender) {
+    Stage(ViewJob job, int number, int task, Context context, Sender sender, WriteOperator.Target result) {
+        this.result = result;
         this.job = job;
         this.task = task;
         this.context = context;
@@ -66,15 +67,13 @@ final class Stage {
         return switch (step.operation()) {
             case Operation.Read _ -> throw new IllegalArgumentException("a source takes records, not rows");
             case Operation.Stateless op -> new StatelessOperator(op.node(), context, out);
-            case Operation.Shuffle op -> {
-                String topic = job.shuffleTopic(step.stage());
-                yield new Shuffle(
+            case Operation.Shuffle op ->
+                new Shuffle(
                         id,
                         op.keys(),
                         job.dataflow().partitions(),
                         context,
-                        (partition, value) -> sender.send(topic, partition, null, value));
-            }
+                        (partition, value) -> sender.send(step.stage(), partition, value));
             case Operation.Aggregate op ->
                 new AggregateOperator(
                         id, (Plan.Aggregate) op.node(), op.retracting(), op.windows(), op.emitOnClose(), context, out);
@@ -91,17 +90,10 @@ final class Stage {
             case Operation.TopN op ->
                 new TopNOperator(id, (Plan.TopN) op.node(), op.retracting(), op.windows(), context, out);
             case Operation.WindowFunction op ->
-                new WindowFunctionOperator(
-                        id, ((Plan.Window) op.node()).calls(), op.partition(), op.windows(), context, out);
+                new WindowFunctionOperator(id, (Plan.Window) op.node(), op.partition(), op.windows(), context, out);
             case Operation.Session op ->
                 new SessionOperator(id, (Plan.TimeWindow) op.node(), op.time(), op.emitOnClose(), context, out);
-            case Operation.Write(RowFormat format) -> {
-                int partition = job.dataflow().partitions() == 1 || !format.isKeyed()
-                        ? task % job.dataflow().partitions()
-                        : Output.BY_KEY;
-                yield new WriteOperator(
-                        id, format, task, context, (key, value) -> sender.send(format.topic(), partition, key, value));
-            }
+            case Operation.Write(RowFormat format) -> new WriteOperator(id, format, task, context, result);
         };
     }
 

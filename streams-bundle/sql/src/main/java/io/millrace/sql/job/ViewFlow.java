@@ -26,9 +26,14 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /** A view's job as the stream engine sees it. */
 public final class ViewFlow implements FlowProgram, Flow {
+
+    /** The active segment is never compacted, so it is small. */
+    private static final Map<String, String> CHANGELOG =
+            Map.of("cleanup.policy", "compact", "segment.bytes", Integer.toString(32 << 20));
 
     private final ViewJob job;
     private final Dataflow dataflow;
@@ -102,6 +107,11 @@ public final class ViewFlow implements FlowProgram, Flow {
     }
 
     @Override
+    public int taskOf(TopicPartition partition) {
+        return job.taskOf(partition);
+    }
+
+    @Override
     public Kept kept() {
         return new Kept(
                 Map.of("dataflow", dataflow.steps().size() + " steps in " + dataflow.stages() + " stages"),
@@ -121,7 +131,7 @@ public final class ViewFlow implements FlowProgram, Flow {
     @Override
     public Layout layout(ToIntFunction<String> partitions) {
         for (String topic : reads()) {
-            if (partitions.applyAsInt(topic) > dataflow.inputPartitions()) {
+            if (!dataflow.isTransactional() && partitions.applyAsInt(topic) > dataflow.inputPartitions()) {
                 throw new IllegalArgumentException("topic " + topic + " now has " + partitions.applyAsInt(topic)
                         + " partitions, but the view reads at most " + dataflow.inputPartitions()
                         + "; drop the view and create it again");
@@ -129,7 +139,11 @@ public final class ViewFlow implements FlowProgram, Flow {
         }
         List<InternalTopic> topics = new ArrayList<>();
         for (int stage = 0; stage < dataflow.stages(); stage++) {
-            topics.add(new InternalTopic(job.changelog(stage), dataflow.tasks(stage), InternalTopic.Use.CHANGELOG));
+            topics.add(
+                    dataflow.isTransactional()
+                            ? new InternalTopic(job.changelog(stage), dataflow.tasks(stage), CHANGELOG)
+                            : new InternalTopic(
+                                    job.changelog(stage), dataflow.tasks(stage), InternalTopic.Use.CHANGELOG));
             if (stage > 0 || reads().isEmpty()) {
                 topics.add(new InternalTopic(
                         job.shuffleTopic(stage), dataflow.tasks(stage), InternalTopic.Use.REPARTITION));
@@ -144,7 +158,9 @@ public final class ViewFlow implements FlowProgram, Flow {
         return new Tasks() {
             @Override
             public Task make(int part, int partition, ToIntFunction<String> partitions, Output output) {
-                return new ViewTask(job, part, partition, partitions, output, host);
+                return dataflow.isTransactional()
+                        ? new TransactionalTask(job, part, partition, partitions, output, host)
+                        : new ViewTask(job, part, partition, partitions, output, host);
             }
 
             @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The definition of a view's job, which is also its config.
@@ -61,6 +62,11 @@ public record ViewJob(String name, Dataflow dataflow, Identity creator, long com
         return sources(name, dataflow);
     }
 
+    /** One task reads all inputs of a transactional view. */
+    int taskOf(TopicPartition partition) {
+        return dataflow.isTransactional() && dataflow.topics().contains(partition.topic()) ? 0 : partition.partition();
+    }
+
     String shuffleTopic(int stage) {
         return shuffleTopic(name, stage);
     }
@@ -70,6 +76,10 @@ public record ViewJob(String name, Dataflow dataflow, Identity creator, long com
     }
 
     String changelog(int stage) {
-        return name + "-" + stage + "-changelog";
+        return changelog(name, stage);
+    }
+
+    public static String changelog(String job, int stage) {
+        return job + "-" + stage + "-changelog";
     }
 }

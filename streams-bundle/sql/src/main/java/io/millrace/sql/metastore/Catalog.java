@@ -7,6 +7,7 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,25 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
                         .filter(entry -> entry.members().stream()
                                 .anyMatch(member -> member.relation().name().equals(name)))
                         .findFirst());
+    }
+
+    /** Returns the object that writes the topic, and deletes it when it is dropped. */
+    public Optional<CatalogEntry> topicOwner(String topic) {
+        return entries.values().stream()
+                .filter(entry -> entry.topics().containsKey(topic))
+                .findFirst();
+    }
+
+    /** Returns the present state of an object, unless it was dropped. */
+    public Optional<CatalogEntry> current(CatalogEntry entry) {
+        return Optional.ofNullable(entries.get(entry.name()))
+                .filter(stored -> stored.id().equals(entry.id()));
+    }
+
+    public Catalog with(CatalogEntry entry) {
+        Map<RelationName, CatalogEntry> changed = new HashMap<>(entries);
+        changed.put(entry.name(), entry);
+        return new Catalog(changed);
     }
 
     /** @throws SqlException if the relation's object is incomplete */
@@ -81,9 +101,14 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
             if (created.dependsOn(needed)
                     && (current == null
                             || !current.id().equals(needed.id())
+                            || !current.members()
+                                    .containsAll(needed.members().stream()
+                                            .filter(member -> created.dependencies()
+                                                    .contains(member.relation().name()))
+                                            .toList())
                             || current.status() != CatalogEntry.Status.READY)) {
                 throw SqlState.SERIALIZATION_FAILURE.error(
-                        needed.describe() + " was dropped or replaced during the statement");
+                        needed.describe() + " was dropped, replaced or altered during the statement");
             }
         }
     }

@@ -47,7 +47,20 @@ public record CatalogEntry(
     /** @param format null for a plain view */
     public record Member(Relation relation, TopicFormat format) {}
 
-    /** The name of its job and of its connector. */
+    public boolean isDatabaseSource() {
+        return hasConnector && kind == ObjectKind.SOURCE;
+    }
+
+    public String jobName() {
+        return jobName(dataflow.revisionNumber());
+    }
+
+    /** Each revision of its plan has a job of its own. */
+    public String jobName(int revision) {
+        return workerName() + (revision == 0 ? "" : "-r" + revision);
+    }
+
+    /** The name of its connector and of its first job. */
     public String workerName() {
         return workerName(name, id);
     }
@@ -60,6 +73,11 @@ public record CatalogEntry(
     public CatalogEntry with(Status newStatus, Map<String, String> newTopics) {
         return new CatalogEntry(
                 id, name, kind, newStatus, text, members, dependencies, newTopics, dataflow, hasConnector);
+    }
+
+    public CatalogEntry with(List<Member> newMembers, Dataflow newDataflow) {
+        return new CatalogEntry(
+                id, name, kind, status, text, newMembers, dependencies, topics, newDataflow, hasConnector);
     }
 
     /** Its own name and those of its relations. */

@@ -93,16 +93,7 @@ public final class CatalogTopic implements AutoCloseable {
     /** Commits the changes that the decision makes on the current catalog, unless another node changes it meanwhile. */
     public void update(Function<Catalog, List<Change>> decision) {
         if (!topics.exists(NAME)) {
-            topics.create(
-                    NAME,
-                    1,
-                    Map.of(
-                            "cleanup.policy",
-                            "compact",
-                            "segment.bytes",
-                            Integer.toString(2 << 20),
-                            "unclean.leader.election.enable",
-                            "false"));
+            topics.create(NAME, 1, Topics.METADATA);
         }
         writer.write(new Cancellation(), () -> Exprs.map(decision.apply(read()), CatalogTopic::encode));
     }

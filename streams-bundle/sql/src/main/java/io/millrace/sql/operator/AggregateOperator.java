@@ -1,6 +1,7 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.function.Accumulator;
+import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.State;
@@ -27,6 +28,7 @@ public final class AggregateOperator implements Operator {
     private static final int FIXED_FIELDS = 3;
 
     private final int id;
+    private final Plan.Aggregate node;
     private final Context context;
     private final State state;
     private final Bags bags;
@@ -109,6 +111,7 @@ public final class AggregateOperator implements Operator {
             Context context,
             Receiver out) {
         this.id = id;
+        this.node = node;
         this.context = context;
         this.state = context.state();
         this.bags = new Bags(state);
@@ -168,7 +171,7 @@ public final class AggregateOperator implements Operator {
                         : null;
             }
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(e, weight, row, node.input().types());
             return;
         }
         // A group leaves the batch before the watermark passes it.
@@ -262,14 +265,14 @@ public final class AggregateOperator implements Operator {
 
     private void emit(Group group) {
         if (group.failed) {
-            context.badRowGone();
+            context.badRowGone(group.stateName);
             group.failed = false;
         }
         Object[] result = null;
         try {
             result = group.rows > 0 || global ? result(group) : null;
         } catch (SqlException e) {
-            context.bad(e, 1);
+            context.bad(group.stateName, e, group.key, Exprs.types(node.keys()));
             group.failed = true;
         }
         if (!Arrays.equals(result, group.result)) {

@@ -33,7 +33,7 @@ final class FixedWindows implements Receiver {
                 bounds = bounds(time, last);
             }
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(e, weight, row, node.input().types());
             return;
         }
         for (int i = 0; i < bounds.length; i += 2) {

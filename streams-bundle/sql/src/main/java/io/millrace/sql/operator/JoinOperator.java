@@ -3,6 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.function.Evaluator;
 import io.millrace.sql.function.Evaluators;
 import io.millrace.sql.plan.Expr;
+import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.SortBytes;
@@ -26,6 +27,7 @@ public final class JoinOperator implements Operator {
     private static final long EXPIRY_STEP = 5 * DateTimes.SECOND;
 
     private final int id;
+    private final Plan.Join node;
     private final Context context;
     private final Bags bags;
     private final Timers timers;
@@ -55,6 +57,7 @@ public final class JoinOperator implements Operator {
     /** @param interval null for a join that keeps its rows */
     public JoinOperator(int id, Plan.Join node, JoinInterval interval, Context context, Receiver out) {
         this.id = id;
+        this.node = node;
         this.context = context;
         this.bags = new Bags(context.state());
         this.timers = new Timers(context.state(), State.group(id, TIMERS));
@@ -106,7 +109,7 @@ public final class JoinOperator implements Operator {
                         : Bags.Copies.of(SortBytes.ofTime(time), row, weight);
             }
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(e, weight, row, (own.equals(left) ? node.left() : node.right()).types());
             return;
         }
         long matches = key == null ? 0 : probe(own, other, State.group(id, other.slot, key), row, time, weight);
@@ -171,7 +174,11 @@ public final class JoinOperator implements Operator {
         try {
             return residual == null || residual.test(joined);
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(
+                    e,
+                    weight,
+                    joined,
+                    Exprs.concat(node.left().types(), node.right().types()));
             return false;
         }
     }

@@ -6,6 +6,7 @@ import io.millrace.sql.state.State;
 import io.millrace.sql.state.Timers;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -27,6 +28,7 @@ abstract class PartitionOperator implements Operator {
     final Timers timers;
     final Receiver out;
     private final int id;
+    private final List<SqlType> types;
     private final Projection partition;
     private final List<TimeBound> windows;
     private final Map<RowKey, Partition> changed = new LinkedHashMap<>();
@@ -35,8 +37,10 @@ abstract class PartitionOperator implements Operator {
     private record Partition(byte[] key, TreeMap<byte[], Bags.Copies> changes) {}
 
     /** @param windows the partition keys that are window bounds; a partition is forgotten once one of them is late */
-    PartitionOperator(int id, List<Expr> partition, List<TimeBound> windows, Context context, Receiver out) {
+    PartitionOperator(
+            int id, List<SqlType> types, List<Expr> partition, List<TimeBound> windows, Context context, Receiver out) {
         this.id = id;
+        this.types = types;
         this.partition = new Projection(partition);
         this.windows = windows;
         this.context = context;
@@ -94,7 +98,7 @@ abstract class PartitionOperator implements Operator {
             }
             change = Bags.Copies.of(order, row, weight);
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(e, weight, row, types);
             return;
         }
         long expiry = TimeBound.expiry(windows, key);
@@ -171,7 +175,7 @@ abstract class PartitionOperator implements Operator {
         try {
             compute(rows, result);
         } catch (SqlException e) {
-            context.bad(e, sign * rows.stream().mapToLong(Bags.Copies::count).sum());
+            rows.forEach(row -> context.bad(e, sign * row.count(), row.row(), types));
         }
     }
 }

@@ -18,7 +18,7 @@ public final class SessionOperator extends PartitionOperator {
     /** @param bound null if the time has no watermark */
     public SessionOperator(
             int id, Plan.TimeWindow node, TimeBound bound, boolean emitOnClose, Context context, Receiver out) {
-        super(id, node.partition(), List.of(), context, out);
+        super(id, node.input().types(), node.partition(), List.of(), context, out);
         this.node = node;
         this.bound = bound;
         this.emitOnClose = emitOnClose;

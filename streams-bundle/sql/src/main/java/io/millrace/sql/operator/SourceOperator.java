@@ -9,6 +9,7 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
@@ -20,20 +21,29 @@ public final class SourceOperator {
     /** The state of a key whose row cannot be read. */
     private static final byte[] UNREADABLE = new byte[0];
 
-    private final RecordDecoder decoder;
+    private RecordDecoder decoder;
+    private final int id;
     private final boolean appendOnly;
     private final Context context;
     private final State state;
     private final byte[] rows;
     private final Receiver out;
+    private final RowCounts keyless;
 
     public SourceOperator(int id, RecordDecoder decoder, boolean appendOnly, Context context, Receiver out) {
         this.decoder = decoder;
+        this.id = id;
         this.appendOnly = appendOnly;
         this.context = context;
         this.state = context.state();
         this.rows = State.group(id, 0);
         this.out = out;
+        this.keyless = new RowCounts(id, context, out);
+    }
+
+    /** Continues with a decoder that knows of a schema change. */
+    public void use(RecordDecoder changed) {
+        decoder = changed;
     }
 
     public void read(Record record) {
@@ -46,7 +56,7 @@ public final class SourceOperator {
                 change = decoder.change(record);
             }
         } catch (SqlException e) {
-            context.bad(e, 1);
+            context.bad(e, 1, null, List.of());
             return;
         }
         switch (change) {
@@ -54,6 +64,12 @@ public final class SourceOperator {
             case RecordDecoder.Change.Put put -> put(put.key(), put.row(), record);
             case RecordDecoder.Change.Unreadable unreadable -> reject(unreadable.key(), unreadable.problem());
             case RecordDecoder.Change.Delete delete -> delete(delete.key(), state.get(rows, delete.key()));
+            case RecordDecoder.Change.Superseded _ -> {}
+            case RecordDecoder.Change.Replace replace -> {
+                keyless.add(replace.removed(), -1);
+                keyless.add(replace.added(), 1);
+            }
+            case RecordDecoder.Change.Truncate _ when decoder.isKeyless() -> keyless.clear();
             case RecordDecoder.Change.Truncate _ ->
                 state.scan(rows).forEach(entry -> delete(entry.item(), entry.value()));
         }
@@ -71,7 +87,7 @@ public final class SourceOperator {
         }
         if (!Arrays.equals(previous, encoded)) {
             state.put(rows, key, encoded);
-            retract(previous);
+            retract(key, previous);
             out.accept(row, 1);
         }
     }
@@ -89,21 +105,21 @@ public final class SourceOperator {
     }
 
     private void reject(byte[] key, SqlException problem) {
-        retract(state.get(rows, key));
+        retract(key, state.get(rows, key));
         state.put(rows, key, UNREADABLE);
-        context.bad(problem, 1);
+        context.bad(State.group(id, 0, key), problem, null, List.of());
     }
 
     private void delete(byte[] key, byte[] previous) {
         if (previous != null) {
             state.put(rows, key, null);
-            retract(previous);
+            retract(key, previous);
         }
     }
 
-    private void retract(byte[] previous) {
+    private void retract(byte[] key, byte[] previous) {
         if (previous != null && previous.length == 0) {
-            context.badRowGone();
+            context.badRowGone(State.group(id, 0, key));
         } else if (previous != null) {
             out.accept(RowCodec.decode(previous), -1);
         }
@@ -111,6 +127,9 @@ public final class SourceOperator {
 
     /** Returns the current rows of a relation with a key. It is valid until the next record is read. */
     public Cursor rows() {
+        if (decoder.isKeyless()) {
+            return keyless.rows();
+        }
         Iterator<State.Entry> entries = state.scan(rows).iterator();
         return () -> {
             while (entries.hasNext()) {

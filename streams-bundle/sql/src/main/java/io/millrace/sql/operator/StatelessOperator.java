@@ -4,6 +4,7 @@ import io.millrace.sql.function.Evaluator;
 import io.millrace.sql.function.Evaluators;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.SqlException;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -49,7 +50,11 @@ public final class StatelessOperator implements Operator {
             try {
                 result = function.apply(row);
             } catch (SqlException e) {
-                context.bad(e, weight);
+                context.bad(
+                        e,
+                        weight,
+                        row,
+                        node instanceof Plan.Unary unary ? unary.input().types() : List.of());
                 return;
             }
             if (result != null) {
@@ -66,7 +71,11 @@ public final class StatelessOperator implements Operator {
                     out.accept(result, weight);
                 }
             } catch (SqlException e) {
-                context.bad(e, weight);
+                context.bad(
+                        e,
+                        weight,
+                        row,
+                        node instanceof Plan.Unary unary ? unary.input().types() : List.of());
             }
         };
     }

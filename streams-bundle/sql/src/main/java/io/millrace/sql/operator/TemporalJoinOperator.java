@@ -91,7 +91,7 @@ public final class TemporalJoinOperator implements Operator {
                                 row,
                                 weight));
             } catch (SqlException e) {
-                context.bad(e, weight);
+                context.bad(e, weight, side == LEFT ? row : null, node.left().types());
             }
         }
     }
@@ -107,7 +107,11 @@ public final class TemporalJoinOperator implements Operator {
             try {
                 process(entry.item()[Long.BYTES], entry.row(), entry.count());
             } catch (SqlException e) {
-                context.bad(e, entry.count());
+                context.bad(
+                        e,
+                        entry.count(),
+                        entry.item()[Long.BYTES] == LEFT ? entry.row() : null,
+                        node.left().types());
             }
         }
         processedUpTo = end;

@@ -22,7 +22,7 @@ public final class TopNOperator extends PartitionOperator {
 
     public TopNOperator(
             int id, Plan.TopN node, boolean retracting, List<TimeBound> windows, Context context, Receiver out) {
-        super(id, node.partition(), windows, context, out);
+        super(id, node.input().types(), node.partition(), windows, context, out);
         this.node = node;
         this.retracting = retracting;
         this.sortKeys =

@@ -3,7 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.exec.WindowFunctions;
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.plan.WindowCall;
+import io.millrace.sql.plan.Plan;
 import io.millrace.sql.state.Bags;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,14 +18,9 @@ public final class WindowFunctionOperator extends PartitionOperator {
 
     /** @param partition the keys that the windows of all calls have in common */
     public WindowFunctionOperator(
-            int id,
-            List<WindowCall> calls,
-            List<Expr> partition,
-            List<TimeBound> windows,
-            Context context,
-            Receiver out) {
-        super(id, partition, windows, context, out);
-        this.calls = Exprs.map(calls, WindowFunctions::of);
+            int id, Plan.Window node, List<Expr> partition, List<TimeBound> windows, Context context, Receiver out) {
+        super(id, node.input().types(), partition, windows, context, out);
+        this.calls = Exprs.map(node.calls(), WindowFunctions::of);
     }
 
     @Override

@@ -2,16 +2,17 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.format.RowEncoder;
 import io.millrace.sql.format.RowFormat;
+import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.Key;
 import io.millrace.sql.state.State;
+import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
 
 /**
  * Writes a view's rows to its topic. With key columns, the input must have at most one row for each key at every moment.
@@ -24,15 +25,20 @@ public final class WriteOperator implements Operator {
     private final int task;
     private final Context context;
     private final byte[] counts;
-    private final BiConsumer<byte[], byte[]> topic;
+    private final Target topic;
     private final Map<Key, Change> changes = new LinkedHashMap<>();
     private long pendingBytes;
 
     /** The values of one record key before and after a batch; null for none. */
     private record Change(byte[] before, byte[] after) {}
 
-    /** @param topic takes the key and value of each record */
-    public WriteOperator(int id, RowFormat format, int task, Context context, BiConsumer<byte[], byte[]> topic) {
+    /** Takes the records. */
+    public interface Target {
+        /** Each argument may be null. @param before the last value of the key */
+        void accept(byte[] key, byte[] before, byte[] after);
+    }
+
+    public WriteOperator(int id, RowFormat format, int task, Context context, Target topic) {
         this.format = format;
         this.encoder = new RowEncoder(format);
         this.task = task;
@@ -53,12 +59,12 @@ public final class WriteOperator implements Operator {
             key = format.key() == null ? null : encoder.key(row);
             value = encoder.value(row);
         } catch (SqlException e) {
-            context.bad(e, weight);
+            context.bad(e, weight, row, Exprs.map(format.columns(), Column::type));
             return;
         }
         if (format.appendOnly()) {
             for (long i = 0; i < weight; i++) {
-                topic.accept(key, value);
+                topic.accept(key, null, value);
             }
         } else if (key != null) {
             change(key, value, weight > 0);
@@ -98,7 +104,7 @@ public final class WriteOperator implements Operator {
     public void flush(long watermark) {
         changes.forEach((key, change) -> {
             if (!Arrays.equals(change.before, change.after)) {
-                topic.accept(key.bytes(), change.after);
+                topic.accept(key.bytes(), change.before, change.after);
             }
         });
         changes.clear();

@@ -1,10 +1,8 @@
 package io.millrace.sql.platform;
 
-import io.millrace.api.plugin.PluginScope;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
-import io.millrace.streams.append.Producers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -121,24 +118,11 @@ public final class FencedWriter implements AutoCloseable {
     }
 
     private Producer<byte[], byte[]> open() {
-        Map<String, Object> settings = node.clientSettings();
-        settings.putAll(Map.of(
-                "transactional.id",
-                "millrace-sql-" + topic,
-                "transaction.timeout.ms",
-                TRANSACTION_TIMEOUT_MS,
-                "linger.ms",
-                5,
-                "batch.size",
-                128 << 10,
-                "max.block.ms",
-                30_000));
-        try (var _ = PluginScope.of(KafkaProducer.class.getClassLoader())) {
-            Producer<byte[], byte[]> opened = Producers.of(node.logs(), Node.PRINCIPAL, settings);
-            producer = opened;
-            opened.initTransactions();
-            return opened;
-        }
+        Producer<byte[], byte[]> opened = node.producer(
+                Map.of("transactional.id", "millrace-sql-" + topic, "transaction.timeout.ms", TRANSACTION_TIMEOUT_MS));
+        producer = opened;
+        opened.initTransactions();
+        return opened;
     }
 
     private void abort() {

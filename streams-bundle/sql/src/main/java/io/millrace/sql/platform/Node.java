@@ -1,10 +1,13 @@
 package io.millrace.sql.platform;
 
 import io.millrace.api.broker.Broker;
+import io.millrace.api.config.NodeConfig;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import io.millrace.streams.append.Producers;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 import org.osgi.framework.BundleContext;
 
@@ -46,6 +51,11 @@ public final class Node implements AutoCloseable {
                         "the node is starting or stopping, or lacks the service " + type.getSimpleName()));
     }
 
+    /** False in a data directory of a release whose sources kept every change by default. */
+    public boolean hasBoundedDefaults() {
+        return Files.exists(NodeConfig.of(context).data().resolve("defaults.properties"));
+    }
+
     public LocalLogs logs() {
         return require(LocalLogs.class);
     }
@@ -64,6 +74,15 @@ public final class Node implements AutoCloseable {
         return settings;
     }
 
+    public Producer<byte[], byte[]> producer(Map<String, Object> own) {
+        Map<String, Object> settings = clientSettings();
+        settings.putAll(Map.of("linger.ms", 5, "batch.size", 128 << 10, "max.block.ms", TIMEOUT_MS));
+        settings.putAll(own);
+        try (var _ = PluginScope.of(KafkaProducer.class.getClassLoader())) {
+            return Producers.of(logs(), PRINCIPAL, settings);
+        }
+    }
+
     Admin admin() {
         lock.lock();
         try (var _ = PluginScope.of(Admin.class.getClassLoader())) {
@@ -79,7 +98,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    static <T> T await(Future<T> future) {
+    public static <T> T await(Future<T> future) {
         try {
             return future.get();
         } catch (ExecutionException e) {
@@ -89,7 +108,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    static SqlException interrupted(InterruptedException cause) {
+    public static SqlException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
         return new SqlException(SqlState.ADMIN_SHUTDOWN, "the statement was interrupted", cause);
     }

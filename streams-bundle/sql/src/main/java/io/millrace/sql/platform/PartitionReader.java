@@ -10,6 +10,7 @@ import io.millrace.streams.flow.CommittedRecords;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Reads the committed records of one partition in order. For one thread. */
@@ -23,11 +24,18 @@ public final class PartitionReader {
     private Record head;
     private long position;
     private long sliceEnd;
+    private boolean failsOnLoss;
 
     public PartitionReader(LogReader log, long from) {
         this.log = log;
         this.position = from;
         this.sliceEnd = from;
+    }
+
+    /** Makes it an error if records are deleted before they are read. */
+    public PartitionReader withoutGaps() {
+        failsOnLoss = true;
+        return this;
     }
 
     public LogReader log() {
@@ -70,6 +78,22 @@ public final class PartitionReader {
         return null;
     }
 
+    public void forEach(long end, Consumer<Record> action) {
+        Cancellation never = new Cancellation();
+        for (Record record = next(end, never); record != null; record = next(end, never)) {
+            action.accept(record);
+        }
+    }
+
+    /** Returns a stable offset after all that is written now. A commit returns before its marker is written. */
+    public long settledOffset(Cancellation cancellation) {
+        long written = highWatermark();
+        while (written > 0 && !new PartitionReader(log, written - 1).await(WAIT)) {
+            cancellation.check();
+        }
+        return stableOffset();
+    }
+
     /** Returns whether there is something to read. */
     public boolean await(Duration timeout) {
         try {
@@ -87,6 +111,12 @@ public final class PartitionReader {
         } catch (OffsetOutOfRangeException e) {
             if (log.startOffset() <= position) {
                 throw new SqlException(SqlState.IO_ERROR, "the topic was truncated or deleted while it was read", e);
+            }
+            if (failsOnLoss) {
+                throw new SqlException(
+                        SqlState.SERIALIZATION_FAILURE,
+                        "changes were deleted before they were read; try again, or raise the history of the source",
+                        e);
             }
             position = log.startOffset();
         }

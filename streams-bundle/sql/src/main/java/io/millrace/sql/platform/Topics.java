@@ -20,10 +20,16 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -37,6 +43,8 @@ public record Topics(Node node) {
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9._-]+");
     private static final Pattern TO_ESCAPE = Pattern.compile("[^A-Za-z0-9_-]|_(?=u[0-9a-f]{4})");
 
+    public static final long TOMBSTONE_MILLIS = Duration.ofDays(7).toMillis();
+
     /** A row stays until it is deleted. */
     public static final Map<String, String> RETAINED =
             Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
@@ -48,7 +56,16 @@ public record Topics(Node node) {
             "segment.bytes",
             Integer.toString(8 << 20),
             "delete.retention.ms",
-            Long.toString(Duration.ofDays(7).toMillis()));
+            Long.toString(TOMBSTONE_MILLIS));
+
+    /** Of the topics that each node reads from the start. */
+    public static final Map<String, String> METADATA = Map.of(
+            "cleanup.policy",
+            "compact",
+            "segment.bytes",
+            Integer.toString(2 << 20),
+            "unclean.leader.election.enable",
+            "false");
 
     /** Returns the topic of a relation. It is also the resource name in the relation's ACLs. */
     public static String of(RelationName relation) {
@@ -111,7 +128,7 @@ public record Topics(Node node) {
                         .anyMatch(name -> topic.equals(name) || topic.equals(name + "-highest-id"));
     }
 
-    static SqlException missing(String topic) {
+    public static SqlException missing(String topic) {
         return SqlState.UNDEFINED_TABLE.error("topic \"" + topic + "\" does not exist");
     }
 
@@ -148,6 +165,38 @@ public record Topics(Node node) {
         Node.eventually(() -> topics.stream().noneMatch(this::exists));
     }
 
+    public String setting(String topic, String name) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return Node.await(node.admin().describeConfigs(List.of(resource)).all())
+                .get(resource)
+                .get(name)
+                .value();
+    }
+
+    public void set(String topic, String name, long value) {
+        Node.await(node.admin()
+                .incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry(name, Long.toString(value)), AlterConfigOp.OpType.SET))))
+                .all());
+    }
+
+    public void deleteBefore(TopicPartition partition, long offset) {
+        Node.await(node.admin()
+                .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset)))
+                .all());
+    }
+
+    /** Keeps a deleted job from committing, also on a node that is cut off. */
+    public void fenceJob(String job) {
+        List<String> ids = Node.await(node.admin().listTransactions().all()).stream()
+                .map(TransactionListing::transactionalId)
+                .filter(id -> id.matches(Pattern.quote(job) + "[-/][\\d/]+"))
+                .toList();
+        Node.await(node.admin().fenceProducers(ids).all());
+    }
+
     /** A group that cannot be deleted holds only offsets, which expire. */
     public boolean deleteGroup(String group) {
         try {
@@ -160,6 +209,13 @@ public record Topics(Node node) {
 
     public Map<TopicPartition, OffsetAndMetadata> committed(String group) {
         return Node.await(node.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+    }
+
+    /** As {@link #committed}, but waits for the markers of transactions. */
+    public Map<TopicPartition, OffsetAndMetadata> stablyCommitted(String group) {
+        return Node.await(node.admin()
+                .listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().requireStable(true))
+                .partitionsToOffsetAndMetadata());
     }
 
     /** Returns the first offset with at least this timestamp; empty if there is none. */

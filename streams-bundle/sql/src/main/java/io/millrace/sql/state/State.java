@@ -51,6 +51,12 @@ public final class State implements CheckpointedStore, AutoCloseable {
         return group(operator, slot, FIRST);
     }
 
+    /** Whether the key of a changelog record belongs to the group. */
+    public static boolean isInGroup(ByteBuffer key, byte[] group) {
+        return key.getInt(key.position()) == group.length
+                && key.slice(key.position() + Integer.BYTES, group.length).equals(ByteBuffer.wrap(group));
+    }
+
     /** Returns the value of a group that has no items of its own, or null. */
     public byte[] get(byte[] group) {
         return store.get(group, FIRST);

@@ -23,6 +23,7 @@ final class RandomChanges {
 
     private static final List<String> KEYED = List.of("t0", "t1", "t2");
     private static final List<String> APPENDED = List.of("e0", "e1");
+    static final List<String> TABLES = Exprs.concat(KEYED, APPENDED);
     private static final List<Column> COLUMNS = List.of(
             new Column("id", SqlType.INT4, false, false, null),
             new Column("a", SqlType.INT4),
@@ -41,7 +42,7 @@ final class RandomChanges {
         this.random = random;
         this.postgres = postgres;
         this.cluster = cluster;
-        for (String table : Exprs.concat(KEYED, APPENDED)) {
+        for (String table : TABLES) {
             query(
                     postgres,
                     "CREATE TEMP TABLE IF NOT EXISTS " + table

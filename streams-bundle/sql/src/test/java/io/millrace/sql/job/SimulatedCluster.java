@@ -11,6 +11,10 @@ import io.millrace.sql.catalog.Result;
 import io.millrace.sql.catalog.ScanBound;
 import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.DataflowPlanner;
+import io.millrace.sql.dataflow.StoredJson;
+import io.millrace.sql.epoch.EpochRecord;
+import io.millrace.sql.epoch.Epochs;
+import io.millrace.sql.epoch.Timeline;
 import io.millrace.sql.format.RecordDecoder;
 import io.millrace.sql.format.RegistryJson;
 import io.millrace.sql.format.RowFormat;
@@ -19,6 +23,7 @@ import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Context;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.operator.SourceOperator;
+import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.SqlLimits;
 import io.millrace.sql.state.State;
@@ -32,6 +37,7 @@ import io.millrace.streams.flow.Layout;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.Task;
 import io.millrace.streams.flow.Tasks;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -39,14 +45,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -55,7 +70,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * Runs the production tasks of views over topics in memory. A seeded scheduler decides which task reads how much, when it
  * commits, and when it is killed and restored from its changelog.
  */
-final class SimulatedCluster implements Backend, Host, AutoCloseable {
+final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
 
     private final Random random;
     private final StateSpace space;
@@ -67,20 +82,34 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     /** Later than the times of the tests' records. */
     private long now = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
 
+    private final Timeline timeline = new Timeline();
+    /** The topic, partition and offset of each record that compaction has removed. */
+    private final Set<List<Object>> removed = new HashSet<>();
+
+    private final Map<String, Long> compactedAt = new HashMap<>();
+
+    private long epoch;
+
+    /** For the views that are created from now on. */
+    boolean transactional;
+    /** Sees each result before compaction can change it. */
+    Consumer<EpochRecord.Result> onResult = _ -> {};
+
     int kills;
 
     /** For the tasks that start from now on. */
     int advanceRecords = Integer.MAX_VALUE;
 
     /** A task, with what survives its death. */
-    private final class Slot {
+    private final class Slot implements Output {
         final String view;
         final Function<Output, Task> factory;
-        final Map<String, Long> offsets = new HashMap<>();
-        final Map<String, Integer> delivered = new HashMap<>();
+        final Map<TopicPartition, Long> offsets = new HashMap<>();
+        final Map<TopicPartition, Integer> delivered = new HashMap<>();
         final List<Runnable> transaction = new ArrayList<>();
         Task task;
         boolean dirty;
+        boolean woken;
 
         Slot(String view, Function<Output, Task> factory) {
             this.view = view;
@@ -90,18 +119,37 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
 
         void start() {
             transaction.clear();
-            task = factory.apply((topic, partition, key, value, _, _) ->
-                    transaction.add(() -> append(topic, partition, key, value)));
+            task = factory.apply(this);
             task.prepare(_ -> Optional.empty());
             task.changelogs()
                     .forEach(changelog -> records(changelog, task.partition(), 0, Integer.MAX_VALUE)
                             .forEach(record -> task.restore(changelog, record)));
             task.begin(Map.of());
+            dirty = true;
+            task.useWakeup(() -> woken = true);
             for (InputPartition input : task.inputs()) {
-                long offset = offsets.getOrDefault(input.topic(), 0L);
-                delivered.put(input.topic(), (int) offset);
-                input.start(offset, () -> delivered.get(input.topic()) == end(input), () -> end(input), () -> true);
+                long offset = offsets.getOrDefault(name(input), 0L);
+                delivered.put(name(input), (int) offset);
+                input.start(offset, () -> delivered.get(name(input)) == end(input), () -> end(input), () -> true);
             }
+        }
+
+        @Override
+        public void send(String topic, int partition, byte[] key, byte[] value, long time, Iterable<Header> headers) {
+            transaction.add(() -> append(topic, partition, key, value));
+        }
+
+        @Override
+        public LongSupplier sendForOffset(
+                String topic, int partition, byte[] key, byte[] value, long time, Iterable<Header> headers) {
+            CompletableFuture<Long> offset = new CompletableFuture<>();
+            transaction.add(() -> offset.complete(ends(topic).get(partition)));
+            send(topic, partition, key, value, time, headers);
+            return offset::resultNow;
+        }
+
+        static TopicPartition name(InputPartition input) {
+            return new TopicPartition(input.topic(), input.partition());
         }
 
         int end(InputPartition input) {
@@ -110,30 +158,37 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
 
         void work(int records) {
             for (InputPartition input : task.inputs()) {
-                int from = delivered.get(input.topic());
+                int from = delivered.get(name(input));
                 int to = Math.min(end(input), from + records);
                 if (to > from) {
                     input.add(new Chunk(
                             records(input.topic(), input.partition(), from, to).iterator(), to));
-                    delivered.put(input.topic(), to);
+                    delivered.put(name(input), to);
                 }
             }
             dirty |= task.tick(now);
-            dirty |= task.process(records) > 0;
+            woken = task.process(records) > 0;
+            dirty |= woken;
         }
 
-        void commit() {
+        /** @param survives false for a kill directly after the commit */
+        void commit(boolean survives) {
             task.flush();
             transaction.forEach(Runnable::run);
             transaction.clear();
-            task.inputs().forEach(input -> offsets.put(input.topic(), input.position()));
-            task.committed();
+            task.inputs().forEach(input -> offsets.put(name(input), input.position()));
             dirty = false;
+            if (survives) {
+                task.committed();
+            } else {
+                task.close();
+                start();
+            }
         }
 
         boolean isAtRest() {
             dirty |= task.tick(now);
-            return !dirty && task.inputs().stream().allMatch(input -> input.position() == end(input));
+            return !dirty && !woken && task.inputs().stream().allMatch(input -> input.position() == end(input));
         }
     }
 
@@ -166,16 +221,19 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     void append(String topic, int partition, byte[] key, byte[] value) {
         topics.get(topic)
                 .get(partition == Output.BY_KEY ? Math.floorMod(Arrays.hashCode(key), partitions(topic)) : partition)
-                .add(new SimpleRecord(0, key, value));
+                .add(new SimpleRecord(now, key, value));
     }
 
     private Iterable<Record> records(String topic, int partition, int from, int to) {
         List<SimpleRecord> log = topics.get(topic).get(partition);
-        return MemoryRecords.withRecords(
+        Iterable<Record> all = MemoryRecords.withRecords(
                         from,
                         org.apache.kafka.common.compress.Compression.NONE,
                         log.subList(from, Math.min(to, log.size())).toArray(SimpleRecord[]::new))
                 .records();
+        return StreamSupport.stream(all.spliterator(), false)
+                .filter(record -> !removed.contains(List.of(topic, partition, record.offset())))
+                .toList();
     }
 
     void execute(String sql) {
@@ -184,8 +242,12 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
 
     /** Runs until no task has anything left to read or commit. */
     void settle(double killRate) {
+        run(killRate, Integer.MAX_VALUE);
+    }
+
+    void run(double killRate, int rounds) {
         List<Slot> busy = new ArrayList<>(slots);
-        while (!busy.isEmpty()) {
+        for (int round = 0; round < rounds && !busy.isEmpty(); round++) {
             Collections.shuffle(busy, random);
             for (Slot slot : busy.subList(0, 1 + random.nextInt(busy.size()))) {
                 slot.work(1 + random.nextInt(40));
@@ -197,7 +259,7 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
                     slot.start();
                     kills++;
                 } else if (random.nextBoolean()) {
-                    slot.commit();
+                    slot.commit(random.nextDouble() >= killRate);
                 }
             }
             busy = new ArrayList<>(
@@ -211,6 +273,10 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
 
     /** Reads a view from its topic, as a query does. */
     List<String> rows(String view) {
+        return rows(view, ends(view));
+    }
+
+    List<String> rows(String view, List<Long> ends) {
         CatalogEntry.Member member = relations.get(RelationName.of(view));
         List<Column> columns = member.relation().columns();
         List<Object[]> rows = new ArrayList<>();
@@ -224,7 +290,7 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
                         appendOnly,
                         context,
                         appendOnly ? (row, _) -> rows.add(row) : (_, _) -> {});
-                records(view, partition, 0, Integer.MAX_VALUE).forEach(source::read);
+                records(view, partition, 0, ends.get(partition).intValue()).forEach(source::read);
                 rows.addAll(Result.rows(columns, source.rows()).toList());
             }
             context.requireNoBadRows();
@@ -261,14 +327,24 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     public Result execute(Command command, Execution execution) {
         Command.CreateMaterializedView create = (Command.CreateMaterializedView) command;
         int partitions = Integer.parseInt(create.options().getOrDefault("partitions", "0"));
-        start(DataflowPlanner.plan(
+        Function<Dataflow.Revision, Dataflow> planner = revision -> DataflowPlanner.plan(
                 create.plan(),
                 name -> new DataflowPlanner.Input(
                         relations.get(name).format(),
                         relations.get(name).relation().columns(),
                         partitions(relations.get(name).format().topic())),
                 new DataflowPlanner.Target(create.name().name(), create.columns(), false, partitions),
-                create.emitOnWindowClose()));
+                create.emitOnWindowClose(),
+                revision);
+        Dataflow eventual = planner.apply(null);
+        boolean covered = !eventual.topics().isEmpty()
+                && eventual.topics().stream()
+                        .filter(dataflows::containsKey)
+                        .allMatch(view -> dataflow(view).isTransactional());
+        start(
+                transactional && covered && !eventual.hasWatermark()
+                        ? planner.apply(new Dataflow.Revision(0, true, "UTC"))
+                        : eventual);
         return Result.done("CREATE MATERIALIZED VIEW");
     }
 
@@ -311,6 +387,73 @@ final class SimulatedCluster implements Backend, Host, AutoCloseable {
     @Override
     public List<Column> describe(Command command) {
         return List.of();
+    }
+
+    /** Ends an epoch after all that the topics have, and returns its number. */
+    long endEpoch(List<String> roots) {
+        offer(new EpochRecord.Commit(
+                "source",
+                0,
+                roots.stream()
+                        .collect(Collectors.toMap(
+                                topic -> topic, topic -> ends(topic).getFirst())),
+                null));
+        return epoch;
+    }
+
+    /** Keeps only the last record of each key. */
+    void compact(String topic) {
+        for (int partition = 0; partition < partitions(topic); partition++) {
+            Map<ByteBuffer, Long> last = new HashMap<>();
+            for (Record record : records(topic, partition, 0, Integer.MAX_VALUE)) {
+                Long replaced = record.hasKey() ? last.put(record.key(), record.offset()) : null;
+                if (replaced != null) {
+                    removed.add(List.of(topic, partition, replaced));
+                }
+            }
+        }
+        compactedAt.put(topic, now++);
+    }
+
+    @Override
+    public boolean mayBeCompacted(String topic, long ageMillis) {
+        return now - ageMillis <= compactedAt.getOrDefault(topic, 0L);
+    }
+
+    @Override
+    public Epochs epochs() {
+        return this;
+    }
+
+    @Override
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    @Override
+    public String id(String topic) {
+        return topic;
+    }
+
+    @Override
+    public void offer(EpochRecord record) {
+        timeline.apply(++epoch, StoredJson.read(StoredJson.write(record), EpochRecord.class));
+        if (record instanceof EpochRecord.Result result) {
+            onResult.accept(result);
+        }
+    }
+
+    @Override
+    public void requestEpoch(String topic) {}
+
+    @Override
+    public List<Long> ends(String topic) {
+        return Exprs.map(topics.get(topic), log -> (long) log.size());
+    }
+
+    @Override
+    public Iterator<Record> read(String topic) {
+        throw new UnsupportedOperationException("rebuilds are not simulated");
     }
 
     @Override

@@ -60,6 +60,29 @@ class ViewOracleTest {
         compare(Seed.get() + 1_000_000, Integer.getInteger("views", 2000));
     }
 
+    @Test
+    void everyResultOfATransactionalViewIsThatOfACommit() throws SQLException {
+        compareEpochs(Seed.get(), 3);
+    }
+
+    @Test
+    @Tag(Suite.SEARCH)
+    void everyResultIsThatOfACommitForHundredsOfSeeds() throws SQLException {
+        compareEpochs(Seed.get() + 1_000_000, Integer.getInteger("seeds", 500));
+    }
+
+    private void compareEpochs(long seed, int rounds) throws SQLException {
+        int results = 0;
+        for (int round = 0; round < rounds; round++) {
+            Random random = new Random(new SplittableRandom(seed * 10_000 + round).nextLong());
+            try (SimulatedCluster cluster = new SimulatedCluster(
+                    random, new StateSpace(directory.resolve("state"), round % 48 == 2 ? 0 : Long.MAX_VALUE))) {
+                results += new EpochRound(random, postgres, cluster).run(round % 2 == 0 ? 1 : 6);
+            }
+        }
+        assertThat(results).isGreaterThan(20 * rounds);
+    }
+
     private void compare(long seed, int views) throws SQLException {
         int kills = 0;
         for (int round = 0; round < views / VIEWS_PER_ROUND; round++) {

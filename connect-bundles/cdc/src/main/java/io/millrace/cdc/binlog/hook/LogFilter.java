@@ -72,6 +72,7 @@ public final class LogFilter implements EventListener {
     private final CaptureLink link;
     private final RelationalDatabaseSchema schema;
     private final TableStatements statements;
+    private final TransactionEnds ends;
     private final XaTransactions xa = new XaTransactions();
     /** The current transaction's captured tables, and the system-versioned ones among them, by binlog table id. */
     private final Map<Long, TableId> tables = new HashMap<>();
@@ -93,6 +94,7 @@ public final class LogFilter implements EventListener {
         this.processor = coordinator.getSignalProcessor(null).orElseThrow();
         this.signals = processor.getSignalChannel(StreamSignals.class);
         this.link = SchemaHook.link(config);
+        this.ends = new TransactionEnds(dispatcher, link);
         this.schema = config.getBeanRegistry()
                 .lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
         this.statements =
@@ -128,6 +130,7 @@ public final class LogFilter implements EventListener {
                 requestResends();
                 // After Debezium's listeners: a chunk is complete only when the next event shows no concurrent change.
                 signals.process(processor);
+                ends.after(event);
             }
         } catch (RuntimeException | Error e) {
             // The client would log an exception and continue; an Error would silently end its thread.
@@ -231,6 +234,7 @@ public final class LogFilter implements EventListener {
             xaStep(step.group(1).toUpperCase(Locale.ROOT), step.group(2));
         } else if (!sql.equalsIgnoreCase("COMMIT")) {
             SqlStatement statement = new SqlStatement(sql, query.getDatabase());
+            ends.statement(statement);
             statements.handle(statement, next);
             topicsUnchecked |= !statement.tables().isEmpty();
             return;
@@ -289,7 +293,8 @@ public final class LogFilter implements EventListener {
             return;
         }
         for (SqlStatement.Name table : link.resends().request(System.nanoTime() / 1_000_000)) {
-            if (statements.definition(table) == null) {
+            // The owner takes its own snapshots.
+            if (statements.definition(table) == null || link.owner() != null) {
                 link.resends().remove(table);
             } else if (dispatcher.getIncrementalSnapshotChangeEventSource() == null) {
                 link.resends().remove(table);

@@ -36,6 +36,8 @@ class SqlClusterIT {
     private final Random random = new Random(Seed.get());
     private final List<Node> nodes = new ArrayList<>();
 
+    private SqlLedger ledger;
+
     private final class Node {
         final Path data = directory.resolve("node-" + nodes.size());
         final int kafkaPort = Millrace.freePort();
@@ -59,6 +61,9 @@ class SqlClusterIT {
 
     @AfterEach
     void stop() throws InterruptedException {
+        if (ledger != null) {
+            ledger.close();
+        }
         for (Node node : nodes) {
             if (node.process != null) {
                 node.process.kill();
@@ -96,6 +101,7 @@ class SqlClusterIT {
         try (SqlShop shop = new SqlShop(directory);
                 ExecutorService background = Executors.newVirtualThreadPerTaskExecutor()) {
             shop.createPipeline(last.sql);
+            ledger = new SqlLedger(shop, last.sql, last.sqlPort, 3);
             last.sql.run("CREATE MATERIALIZED VIEW top WITH (partitions = 6) AS " + SqlShop.TOP);
             SqlViews views = new SqlViews(shop.reports, "CREATE TABLE .*|.*partitions = [23].*");
             views.create(nodes.get(1).sql);
@@ -104,7 +110,10 @@ class SqlClusterIT {
             last.process.await("a view on several nodes", SqlConnection.LIMIT, () -> isSpread(last.process));
             SqlShop.assertPasswordIsHidden(last.process);
 
+            ledger.run(random, 30);
+            ledger.awaitReaders(last.process);
             Future<?> changes = background.submit(() -> {
+                ledger.run(random, 100);
                 shop.change(random, 600);
                 return null;
             });
@@ -114,6 +123,8 @@ class SqlClusterIT {
             views.change(last.sql);
             assertExact(shop, views, last.sql);
 
+            ledger.awaitReaders(last.process);
+            ledger.drop(last.sql);
             first.start(restartOptions);
             shop.change(random, 200);
             views.change(first.sql);

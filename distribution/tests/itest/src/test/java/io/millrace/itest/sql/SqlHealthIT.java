@@ -9,6 +9,7 @@ import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,22 +36,31 @@ class SqlHealthIT {
     private record Migration(String type, String statements, String reason) {}
 
     private static final List<Migration> MIGRATIONS = List.of(
+            new Migration("int", "ALTER TABLE @ DROP v", "column v of db.@ was dropped"),
+            new Migration("int", "ALTER TABLE @ ALTER v TYPE text USING 'x'", "column v of db.@ is now text"),
             new Migration(
-                    "int NOT NULL", "ALTER TABLE @ RENAME v TO w; UPDATE @ SET w = 2", "column v of db.@ was renamed"),
-            new Migration("int", "ALTER TABLE @ DROP v", "column v of db.@ was renamed"),
-            new Migration(
-                    "numeric(4, 2)",
-                    "ALTER TABLE @ ALTER v TYPE numeric(9, 4); UPDATE @ SET v = 2.004",
-                    "no longer fits numeric(4,2)"),
-            new Migration("real", "ALTER TABLE @ ALTER v TYPE float8; UPDATE @ SET v = pi()", "column v of db.@"),
-            new Migration("int", "ALTER TABLE @ ALTER v TYPE bigint; UPDATE @ SET v = 1e10", "no longer fits integer"),
-            new Migration("varchar(2)", "ALTER TABLE @ ALTER v TYPE text; UPDATE @ SET v = 'long'", "no longer fits"),
-            new Migration(
-                    "int NOT NULL", "ALTER TABLE @ ALTER v DROP NOT NULL; UPDATE @ SET v = NULL", "no longer NOT NULL"),
+                    "int",
+                    "ALTER TABLE @ RENAME v TO w; ALTER TABLE @ ADD v int; UPDATE @ SET w = 2",
+                    "another column took its name"),
             new Migration("int", "ALTER TABLE @ DROP CONSTRAINT @_pkey, ADD PRIMARY KEY (v)", "another primary key"),
-            new Migration("int", "ALTER TABLE @ RENAME TO other", "table db.@ was renamed"),
-            new Migration("int", "DROP TABLE @; CREATE TABLE @ (id int PRIMARY KEY, v int)", "dropped or replaced"),
-            new Migration("int", "ALTER TABLE @ ALTER v TYPE bigint, ADD w int; UPDATE @ SET v = 2", ""),
+            new Migration("int", "DROP TABLE @; CREATE TABLE @ (id int PRIMARY KEY, v int)", "was replaced"),
+            new Migration("int", "DROP TABLE @", "table db.@ was dropped"),
+            new Migration(
+                    "numeric(4, 2) NOT NULL",
+                    "ALTER TABLE @ RENAME v TO w; ALTER TABLE @ RENAME id TO k; UPDATE @ SET w = 2",
+                    ""),
+            new Migration("numeric(4, 2)", "ALTER TABLE @ ALTER v TYPE numeric(9, 4); UPDATE @ SET v = 2.004", ""),
+            new Migration("real", "UPDATE @ SET v = 0.1; ALTER TABLE @ ALTER v TYPE float8", ""),
+            new Migration(
+                    "int",
+                    "ALTER TABLE @ ALTER v TYPE bigint, ALTER id TYPE bigint USING id + 1e10; UPDATE @ SET v = 1e10",
+                    ""),
+            new Migration("varchar(2)", "ALTER TABLE @ ALTER v TYPE text; UPDATE @ SET v = 'long'", ""),
+            new Migration("int NOT NULL", "ALTER TABLE @ ALTER v DROP NOT NULL; UPDATE @ SET v = NULL", ""),
+            new Migration("int", "ALTER TABLE @ RENAME TO other; UPDATE other SET id = 2", ""),
+            new Migration(
+                    "int", "ALTER TABLE @ RENAME TO away; UPDATE away SET v = 2; ALTER TABLE away RENAME TO @", ""),
+            new Migration("int", "ALTER TABLE @ ALTER v TYPE int USING 5", ""),
             new Migration("real", "ALTER TABLE @ RENAME unread TO w; UPDATE @ SET v = 0.1", ""),
             new Migration("numeric(5, -2)", "UPDATE @ SET v = 1234", ""),
             new Migration("int", "ALTER TABLE @ DROP v, ADD v int", ""));
@@ -93,16 +103,24 @@ class SqlHealthIT {
         sql.run("CREATE SINK kept FROM t0 INTO '" + shop.url("reports") + "' TABLE kept");
         shop.reports.await("TABLE kept", List.of("1|1"));
 
+        sql.run("CREATE SINK widened FROM t7 INTO '" + shop.url("reports") + "' TABLE widened");
+        shop.reports.await("TABLE widened", List.of("1|1.00"));
+        Map<String, String> oids = new HashMap<>();
         for (String table : tables.keySet()) {
+            oids.put(
+                    table,
+                    shop.source.run("SELECT '" + table + "'::regclass::oid").getFirst());
             shop.source.run(tables.get(table).statements().replace("@", table));
         }
         for (String table : tables.keySet()) {
             String reason = tables.get(table).reason().replace("@", table);
             if (reason.isEmpty()) {
-                sql.await("TABLE " + table, shop.source.run("SELECT id, v FROM " + table));
-                assertThat(shown("MATERIALIZED VIEWS", table))
-                        .contains("RUNNING")
-                        .endsWith("|null");
+                String name = shop.source
+                        .run("SELECT " + oids.get(table) + "::regclass")
+                        .getFirst();
+                sql.await("TABLE " + table, shop.source.run("SELECT id, v FROM " + name + " t (id, unread, v)"));
+                sql.await("TABLE db." + name, shop.source.run("TABLE " + name));
+                await(() -> shown("MATERIALIZED VIEWS", table), "|0|0|0|null|transactional");
             } else {
                 await(() -> shown("MATERIALIZED VIEWS", table), reason);
                 await(this::findings, "materialized view " + table + ": ");
@@ -114,7 +132,11 @@ class SqlHealthIT {
         assertThat(sql.notices("TABLE db.customers")).doesNotContain("table db.t");
         assertThat(sql.notices("TABLE above")).contains("materialized view t0");
         assertThat(shop.reports.run("TABLE kept")).containsExactly("1|1");
+        shop.reports.await("TABLE widened", List.of("1|2.0040"));
         sql.assertFails("FLUSH", "55000");
+        shop.source.run("INSERT INTO t4 VALUES (7, 7)");
+        sql.run("ALTER SOURCE db REFRESH TABLE t4");
+        sql.await("TABLE t4", List.of("7|7"));
         sql.run("DROP SOURCE db CASCADE");
     }
 
@@ -131,6 +153,8 @@ class SqlHealthIT {
         shop.reports.await("TABLE stock", List.of("1", "2"));
         await(() -> shown("SINKS", "copied"), "|0|0|0|null");
 
+        shop.reports.run("DELETE FROM stock WHERE id = 1");
+        shop.reports.await("TABLE stock", List.of("1", "2"));
         shop.source.run("ALTER DATABASE reports ALLOW_CONNECTIONS false");
         try {
             await(this::findings, "sink copied: its database cannot be checked");
@@ -159,9 +183,11 @@ class SqlHealthIT {
         String healthy = "millrace_sql_healthy{kind=\"materialized view\",name=\"prices\"}";
         assertThat(node.meter(healthy)).isZero();
 
+        assertThat(sql.run("TABLE information_schema.bad_rows")).containsExactly("prices|22012|division by zero|(0)|1");
         sql.run("UPDATE sales SET units = 2");
         await(() -> String.valueOf(node.meter(healthy)), "1.0");
         await(() -> "<" + sql.notices("TABLE prices") + ">", "<>");
+        assertThat(sql.run("TABLE information_schema.bad_rows")).isEmpty();
         sql.run("DROP TABLE sales CASCADE");
     }
 

@@ -70,6 +70,6 @@ final class SqlViews {
         }
         assertThat(sql.run("SHOW MATERIALIZED VIEWS"))
                 .as("no late or bad rows")
-                .allMatch(row -> row.matches(".*\\|0\\|0\\|[^|]*"));
+                .allMatch(row -> row.matches(".*\\|0\\|0\\|[^|]*(\\|\\w+)?"));
     }
 }

@@ -1,0 +1,262 @@
+package io.millrace.cdc.owned;
+
+import io.millrace.api.capture.CaptureOwner;
+import io.millrace.database.event.ColumnHeader;
+import io.millrace.database.plugin.Cluster;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Tells the SQL source that owns a connector where its transactions end. After a snapshot or a reconnect, the stream may
+ * repeat changes that the topics already have, so nothing counts until it passes a position that is taken afterwards.
+ */
+public final class OwnedCapture implements AutoCloseable {
+
+    private static final Pattern OWNED_NAME = Pattern.compile("sql-\\w+-[0-9a-f]{8}");
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MARK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final String POSITION = "lsn";
+    private static final Struct END = new Struct(SchemaBuilder.struct()
+                    .name("io.millrace.TransactionEnd")
+                    .field("status", Schema.STRING_SCHEMA)
+                    .build())
+            .put("status", "END");
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    private final CaptureOwner.Session session;
+    private final String transactionTopic;
+    private final KeylessTables keyless;
+    private final boolean reportsFields;
+    private final Set<String> snapshots;
+    private final Map<String, Long> covered;
+    private final Boundaries boundaries = new Boundaries();
+    private final Queue<Map.Entry<String, List<String>>> newFields = new ConcurrentLinkedQueue<>();
+    // Of the polling thread.
+    private final Map<String, Schema> schemas = new HashMap<>();
+    private long required = UNKNOWN;
+    private boolean passed;
+    /** The position of the last end of a transaction; -1 if a row has followed. */
+    private long lastEnd = -1;
+
+    private long markedNanos = System.nanoTime() - MARK_NANOS;
+
+    private volatile long reportedNanos = System.nanoTime();
+    private volatile boolean outdated;
+
+    OwnedCapture(CaptureOwner.Session session, Map<String, String> config, boolean reportsFields) {
+        this.reportsFields = reportsFields;
+        this.snapshots = session.snapshots();
+        this.covered = session.snapshotPositions();
+        this.session = session;
+        this.transactionTopic = transactionTopic(config);
+        this.keyless = new KeylessTables(config.get("name"), session);
+    }
+
+    /**
+     * @param reportsFields whether the log lacks DDL, so that only the fields of events show it
+     * @return null if no source owns the connector
+     */
+    public static OwnedCapture open(Map<String, String> config, boolean hasOffset, boolean reportsFields) {
+        if (!OWNED_NAME.matcher(config.getOrDefault("name", "")).matches()) {
+            return null;
+        }
+        CaptureOwner owner = Cluster.ask(CaptureOwner.class, service -> service, null);
+        if (owner == null) {
+            throw new RetriableException("the SQL service has not started");
+        }
+        return retriable(() -> owner.open(config, hasOffset))
+                .map(session -> new OwnedCapture(session, config, reportsFields))
+                .orElse(null);
+    }
+
+    private static String transactionTopic(Map<String, String> config) {
+        return config.get("topic.prefix") + ".transaction";
+    }
+
+    /** Returns a record like that of Debezium's PostgreSQL connector, which says that no transaction is open at a position. */
+    public static SourceRecord endOfTransaction(Map<String, String> config, long position) {
+        return new SourceRecord(Map.of(), Map.of(POSITION, position), transactionTopic(config), END.schema(), END);
+    }
+
+    private static <T> T retriable(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            throw new RetriableException(e.getMessage(), e);
+        }
+    }
+
+    public Map<String, String> settings(Map<String, String> config) {
+        Map<String, String> settings = new HashMap<>(config);
+        settings.putAll(session.settings());
+        return settings;
+    }
+
+    /** Makes Debezium's PostgreSQL connector send a record at each commit. */
+    public static Map<String, String> withTransactions(Map<String, String> settings) {
+        settings.put("provide.transaction.metadata", "true");
+        return settings;
+    }
+
+    /** Whether the owner wants a snapshot of the table that has this topic under its present name. */
+    public Predicate<String> snapshots() {
+        Map<String, String> routes = ColumnHeader.parse(session.settings().getOrDefault(CaptureOwner.ROUTES, ""));
+        return topic -> snapshots.contains(routes.getOrDefault(topic, topic));
+    }
+
+    /** Whether the task must begin again, with a new instance. */
+    public boolean isOutdated() {
+        return outdated;
+    }
+
+    /** Makes the owner read the catalog before the next epoch. Thread-safe. */
+    public void redefined(String topic) {
+        newFields.add(Map.entry(topic, List.of()));
+    }
+
+    /** Says that a table's rows may have changed without events. Thread-safe. */
+    public void altered(String topic, long position) {
+        // A stream can resume before a statement that it has reported.
+        if (position >= covered.getOrDefault(topic, Long.MAX_VALUE)) {
+            invalidate(topic);
+        }
+    }
+
+    private void invalidate(String topic) {
+        // The owner answers unknown fields with a snapshot.
+        newFields.add(Map.entry(topic, List.of("")));
+    }
+
+    public boolean isAllCommitted() {
+        return boundaries.isAllCommitted();
+    }
+
+    /** Returns the settings for the snapshot that the owner wants; empty if it wants none. */
+    public Optional<Map<String, String>> snapshotSettings(Map<String, String> config) {
+        Map<String, String> settings = new HashMap<>(config);
+        settings.putAll(session.settings(snapshots));
+        return snapshots.isEmpty() ? Optional.empty() : Optional.of(settings);
+    }
+
+    /** The stream may now repeat changes. */
+    public void interrupted() {
+        required = UNKNOWN;
+        passed = false;
+        lastEnd = -1;
+    }
+
+    /** Called before each poll while changes are streamed. */
+    public void beforePoll() {
+        long now = System.nanoTime();
+        // A mark is lost if it precedes the replication slot.
+        if (!passed && now - markedNanos > MARK_NANOS) {
+            markedNanos = now;
+            required = Math.min(required, retriable(session::mark));
+            passed = lastEnd >= required;
+            if (passed) {
+                boundaries.end(lastEnd);
+            }
+        }
+        if (boundaries.isAllCommitted() && (boundaries.hasNew() || now - reportedNanos > IDLE_NANOS)) {
+            retriable(this::report);
+        }
+    }
+
+    /** Returns the records as they would be without transaction metadata. All of them must be committed. */
+    public List<SourceRecord> polled(List<SourceRecord> records) {
+        List<SourceRecord> kept = new ArrayList<>(records.size());
+        int written = 0;
+        int beforeEnd = 0;
+        long end = UNKNOWN;
+        for (SourceRecord record : records) {
+            if (!transactionTopic.equals(record.topic())) {
+                kept.add(record);
+                written += record.topic() == null ? 0 : 1;
+                inspect(record);
+            } else if ("END".equals(((Struct) record.value()).get("status"))) {
+                lastEnd = ((Number) record.sourceOffset().get(POSITION)).longValue();
+                if (lastEnd >= required) {
+                    passed = true;
+                    end = lastEnd;
+                    beforeEnd = written;
+                }
+            }
+        }
+        boundaries.polled(beforeEnd);
+        if (end != UNKNOWN) {
+            boundaries.end(end);
+        }
+        boundaries.polled(written - beforeEnd);
+        return kept;
+    }
+
+    private void inspect(SourceRecord record) {
+        if (!(record.value() instanceof Struct event) || event.schema().field("after") == null) {
+            return;
+        }
+        event.put("transaction", null);
+        lastEnd = -1;
+        if (!keyless.inspect(record, event, passed)) {
+            invalidate(record.topic());
+        }
+        if ("r".equals(event.get("op"))
+                && !"incremental".equals(event.getStruct("source").get("snapshot"))) {
+            interrupted();
+        }
+        if (reportsFields && !event.schema().equals(schemas.put(record.topic(), event.schema()))) {
+            newFields.add(Map.entry(
+                    record.topic(),
+                    event.schema().field("after").schema().fields().stream()
+                            .map(Field::name)
+                            .toList()));
+        }
+    }
+
+    public void committed(SourceRecord record, RecordMetadata metadata) {
+        if (record.topic() != null) {
+            boundaries.committed(metadata);
+        }
+    }
+
+    /** Called while the task has no open Kafka transaction. Returns {@link #isOutdated}. */
+    public synchronized boolean report() {
+        CaptureOwner.Boundary boundary = boundaries.take();
+        if (boundary != null || !newFields.isEmpty() || System.nanoTime() - reportedNanos > IDLE_NANOS) {
+            reportedNanos = System.nanoTime();
+            List<Map.Entry<String, List<String>>> fields = List.copyOf(newFields);
+            if (session.committed(
+                    fields.stream()
+                            .collect(Collectors.groupingBy(
+                                    Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet()))),
+                    boundary)) {
+                outdated = true;
+            }
+            fields.forEach(_ -> newFields.remove());
+        }
+        return outdated;
+    }
+
+    @Override
+    public void close() {
+        session.close();
+        keyless.close();
+    }
+}

@@ -1,0 +1,2 @@
+/** Captures that a SQL source owns. */
+package io.millrace.cdc.owned;

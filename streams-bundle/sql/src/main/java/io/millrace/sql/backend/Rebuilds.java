@@ -1,0 +1,153 @@
+package io.millrace.sql.backend;
+
+import io.millrace.sql.database.SinkDatabase;
+import io.millrace.sql.job.ViewJob;
+import io.millrace.sql.metastore.Catalog;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.metastore.CatalogTopic;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.source.ColumnChanges;
+import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.type.Column;
+import io.millrace.sql.type.Secrets;
+import io.millrace.sql.type.SqlException;
+import io.millrace.streams.flow.BuiltInJobs;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the jobs of views and sinks whose input columns were widened. The new job computes the result again and writes
+ * the differences, while readers see the last result. Any node may do any step, and repeat it. Thread-safe.
+ */
+final class Rebuilds {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Rebuilds.class);
+
+    private final Resources resources;
+    /** Why a view keeps its plan, by its id. */
+    private final Map<String, String> refusals = new HashMap<>();
+
+    Rebuilds(Resources resources) {
+        this.resources = resources;
+    }
+
+    static Optional<String> denial(CatalogEntry view, ViewJob job) {
+        return view.jobName().equals(job.name()) && !isPending(view)
+                ? Optional.empty()
+                : Optional.of("it is being rebuilt for wider columns");
+    }
+
+    private static boolean isPending(CatalogEntry view) {
+        return view.dataflow().isTransactional() && !view.dataflow().revision().active();
+    }
+
+    /** Returns the views and sinks, each after its inputs. */
+    private static List<CatalogEntry> jobs(Catalog catalog) {
+        return catalog.withInputs(catalog.all()).stream()
+                .filter(entry -> entry.dataflow() != null && entry.status() == CatalogEntry.Status.READY)
+                .toList();
+    }
+
+    synchronized void run() {
+        List<CatalogEntry> views = jobs(resources.catalog.read());
+        refusals.keySet().retainAll(Exprs.map(views, CatalogEntry::id));
+        for (CatalogEntry view : views) {
+            try {
+                Catalog catalog = resources.catalog.read();
+                catalog.current(view)
+                        .filter(current -> isDue(catalog, current))
+                        .ifPresent(current -> replan(catalog, current));
+            } catch (SqlException e) {
+                if (!e.getMessage().equals(refusals.put(view.id(), e.getMessage()))) {
+                    LOG.warn(
+                            "{} keeps its types, and stops before a value that does not fit them: {}",
+                            view.describe(),
+                            Secrets.mask(e.getMessage()));
+                }
+            }
+        }
+        // No old job may read the wider rows of a new one.
+        jobs(resources.catalog.read()).reversed().stream()
+                .filter(Rebuilds::isPending)
+                .forEach(this::replaceJob);
+    }
+
+    private boolean isDue(Catalog catalog, CatalogEntry view) {
+        if (!view.dataflow().isTransactional()
+                || !view.dataflow().topics().stream()
+                        .flatMap(topic -> resources.tables.find(topic).stream())
+                        .allMatch(table -> table.phase() == SourceTable.Phase.CURRENT)) {
+            return false;
+        }
+        List<List<Column>> changed = new Replanner(resources, catalog, view).changedColumns();
+        return !changed.isEmpty()
+                && changed.stream()
+                        .allMatch(pair -> ColumnChanges.isWidening(
+                                pair.getFirst().type(), pair.getLast().type()));
+    }
+
+    /** Stores new plans for the view and for all that depend on its types, or for none. */
+    private void replan(Catalog catalog, CatalogEntry view) {
+        List<CatalogEntry> replanned = new ArrayList<>();
+        Catalog next = catalog;
+        for (CatalogEntry entry : catalog.withDependents(List.of(view), true).reversed()) {
+            Replanner replanner = new Replanner(resources, next, entry);
+            if (entry.dataflow() != null && !replanner.changedColumns().isEmpty()) {
+                if (entry.status() != CatalogEntry.Status.READY) {
+                    return;
+                }
+                replanned.add(replanner.replan());
+                next = next.with(replanned.getLast());
+            }
+        }
+        replanned.stream()
+                .filter(CatalogEntry::hasConnector)
+                .forEach(sink -> SinkDatabase.ofConnector(resources.connectorConfig(sink), resources::resolve)
+                        .widen(
+                                catalog.current(sink).orElseThrow().dataflow().output(),
+                                sink.dataflow().output()));
+        resources.catalog.update(
+                current -> current.equals(catalog) ? Exprs.map(replanned, CatalogTopic.Change::put) : List.of());
+    }
+
+    private void replaceJob(CatalogEntry view) {
+        Lifecycle lifecycle = new Lifecycle(resources);
+        BuiltInJobs jobs = resources.node.require(BuiltInJobs.class);
+        List<String> earlier = IntStream.range(0, view.dataflow().revisionNumber())
+                .mapToObj(view::jobName)
+                .toList();
+        // The new job takes over the settings and the creator, and waits.
+        earlier.stream()
+                .flatMap(name -> jobs.config(name).stream())
+                .findFirst()
+                .map(config -> ViewJob.of(view.jobName(), config))
+                .ifPresent(old -> lifecycle.createJob(new ViewJob(
+                        old.name(), view.dataflow(), old.creator(), old.commitMillis(), old.idleTimeoutMillis())));
+        for (String job : earlier) {
+            lifecycle.removeJob(job);
+            resources.topics.fenceJob(job);
+        }
+        resources.catalog.update(catalog -> catalog
+                .current(view)
+                .filter(view::equals)
+                .map(_ -> CatalogTopic.Change.put(
+                        view.with(view.members(), view.dataflow().activated())))
+                .stream()
+                .toList());
+        if (resources
+                .catalog
+                .read()
+                .current(view)
+                .filter(current -> current.status() == CatalogEntry.Status.READY)
+                .isEmpty()) {
+            lifecycle.removeJob(view.jobName());
+        }
+        LOG.info("rebuilding {} for wider columns", view.describe());
+    }
+}

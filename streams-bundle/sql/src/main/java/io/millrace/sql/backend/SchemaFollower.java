@@ -1,0 +1,103 @@
+package io.millrace.sql.backend;
+
+import io.millrace.sql.metastore.Catalog;
+import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.source.SchemaChanges;
+import io.millrace.sql.source.SourceServer;
+import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.source.TableLayout;
+import io.millrace.sql.type.RelationName;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares the tables of a source with its database's catalog, and stores what {@link SchemaChanges} decides. */
+final class SchemaFollower {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaFollower.class);
+
+    private final Resources resources;
+    private final CatalogEntry source;
+    private final SourceServer server;
+    private String fingerprint;
+    /** As of that fingerprint. ALTER SOURCE may store others. */
+    private List<TableLayout> observed = List.of();
+
+    SchemaFollower(Resources resources, CatalogEntry source, SourceServer server) {
+        this.resources = resources;
+        this.source = source;
+        this.server = server;
+    }
+
+    /**
+     * Returns the tables by topic; none if the source is being dropped.
+     *
+     * @param fields by topic, the field names of recent events
+     */
+    Map<String, SourceTable> observe(Map<String, Set<List<String>>> fields) {
+        Catalog catalog = resources.catalog.read();
+        CatalogEntry current = catalog.current(source)
+                .filter(entry -> entry.status() == CatalogEntry.Status.READY)
+                .orElse(null);
+        if (current == null) {
+            return Map.of();
+        }
+        Map<String, CatalogEntry.Member> members = SourceTables.members(current);
+        resources.log.sync();
+        Map<String, SourceTable> tables = new LinkedHashMap<>();
+        members.keySet().forEach(topic -> resources.tables.find(topic).ifPresent(table -> tables.put(topic, table)));
+        String now = server.fingerprint(tables.values());
+        if (now.equals(fingerprint)
+                && fields.isEmpty()
+                && tables.size() == members.size()
+                && layouts(tables).equals(observed)) {
+            return tables;
+        }
+        List<TableLayout> all = server.tables();
+        members.forEach((topic, member) -> {
+            SchemaChanges changes = SourceTables.changes(catalog, current, topic, server);
+            SourceTable before = tables.get(topic);
+            SourceTable table = changes.observeFields(
+                    changes.observe(before != null ? before : adopt(changes, member, all), all),
+                    fields.getOrDefault(topic, Set.of()));
+            if (!table.equals(before)) {
+                resources.tables.store(topic, table);
+                log(member.relation().name(), table);
+            }
+            tables.put(topic, table);
+        });
+        fingerprint = now;
+        observed = layouts(tables);
+        return tables;
+    }
+
+    private SourceTable adopt(SchemaChanges changes, CatalogEntry.Member member, List<TableLayout> all) {
+        String name = member.relation().name().name();
+        SourceTable table = changes.adopt(
+                member.relation(),
+                all.stream()
+                        .filter(layout -> layout.name().toString().equals(name))
+                        .findFirst()
+                        .orElse(null));
+        if (table.phase() == SourceTable.Phase.CURRENT) {
+            resources.tables.updateCatalog(source, member.format().topic(), table);
+        }
+        return table;
+    }
+
+    private static List<TableLayout> layouts(Map<String, SourceTable> tables) {
+        return tables.values().stream().map(SourceTable::layout).toList();
+    }
+
+    private static void log(RelationName name, SourceTable table) {
+        switch (table.phase()) {
+            case ALTERED -> LOG.info("following a schema change of table {}", name);
+            case STALE -> LOG.info("following a schema change of table {} with a new snapshot", name);
+            case STOPPED -> LOG.warn("{}", table.stopReason(name).orElseThrow());
+            case CURRENT, SNAPSHOT -> {}
+        }
+    }
+}

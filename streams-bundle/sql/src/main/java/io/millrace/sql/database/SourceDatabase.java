@@ -1,0 +1,129 @@
+package io.millrace.sql.database;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.api.capture.CaptureOwner;
+import io.millrace.database.event.ColumnHeader;
+import io.millrace.database.postgres.PostgresServer;
+import io.millrace.sql.format.RecordField;
+import io.millrace.sql.platform.Topics;
+import io.millrace.sql.source.SourceServer;
+import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.source.TableLayout;
+import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlException;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.record.internal.Record;
+
+/** The PostgreSQL database of a source. */
+public final class SourceDatabase implements SourceServer {
+
+    private static final String FLUSH_PREFIX = "millrace-flush";
+    /** The first version whose pgoutput passes on logical decoding messages. */
+    private static final int MIN_VERSION = 14;
+
+    private static final String FINGERPRINT = """
+        SELECT md5(concat((SELECT sum(xmin::text::bigint) FROM pg_enum), string_agg(concat_ws(' ', c.oid, c.xmin, relnamespace::regnamespace,
+          (SELECT sum(a.xmin::text::bigint) FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0),
+          (SELECT indexrelid FROM pg_index WHERE indrelid = c.oid AND indisprimary),
+          (SELECT sum(inhrelid::bigint) FROM pg_inherits WHERE inhparent = c.oid)), ',' ORDER BY c.oid)))
+        FROM pg_class c WHERE c.oid = ANY (?::oid[]) OR relname = ANY (?::name[])\
+        """;
+
+    private final Database.Link link;
+
+    public SourceDatabase(Database database) {
+        link = new Database.Link(database);
+    }
+
+    @Override
+    public List<TableLayout> tables() {
+        return link.use(sql -> {
+            if (PostgresServer.read(sql).version() < MIN_VERSION) {
+                throw SqlException.unsupported("a source on a server older than PostgreSQL 14");
+            }
+            sql.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+            PostgresLayouts catalog = new PostgresLayouts(sql);
+            sql.execute("COMMIT");
+            return catalog.layouts();
+        });
+    }
+
+    @Override
+    public String fingerprint(Collection<SourceTable> tables) {
+        long[] oids = tables.stream()
+                .flatMap(table -> table.layout().files().keySet().stream())
+                .mapToLong(Long::longValue)
+                .toArray();
+        String[] names = tables.stream()
+                .flatMap(table -> table.past().names().stream())
+                .map(RelationName::name)
+                .toArray(String[]::new);
+        return link.use(sql -> sql.text(FINGERPRINT, oids, names));
+    }
+
+    /** The connector sees the commit of this message, but sends it to no topic. */
+    @Override
+    public long mark() {
+        return emit("millrace", "");
+    }
+
+    private long emit(String prefix, String text) {
+        return Long.parseLong(link.use(
+                sql -> sql.text("SELECT pg_logical_emit_message(true, ?::text, ?::text) - '0/0'", prefix, text)));
+    }
+
+    @Override
+    public Map<String, String> connectorConfig() {
+        return Map.of(
+                "connector.class", "io.millrace.cdc.CdcSourceConnector", "message.prefix.include.list", FLUSH_PREFIX);
+    }
+
+    @Override
+    public Map<String, String> selection(String prefix, Map<String, RelationName> tables) {
+        ColumnHeader routes = new ColumnHeader();
+        tables.forEach((topic, table) -> {
+            if (!topic.equals(topic(prefix, table))) {
+                routes.add(topic(prefix, table), topic);
+            }
+        });
+        return Map.of(
+                "tables",
+                tables.values().stream()
+                        .map(table -> Identifiers.quote(table.schema()) + "." + Identifiers.quote(table.name()))
+                        .collect(Collectors.joining(",")),
+                CaptureOwner.ROUTES,
+                routes.toString());
+    }
+
+    @Override
+    public String topic(String prefix, RelationName table) {
+        return prefix + "." + Topics.escape(table.schema()) + "." + Topics.escape(table.name());
+    }
+
+    @Override
+    public void close() {
+        link.close();
+    }
+
+    /** The topic that receives the markers. */
+    public static String markerTopic(String topicPrefix) {
+        return topicPrefix + ".message";
+    }
+
+    /** Writes a marker to the WAL. It reaches the marker topic after all transactions that have committed before it. */
+    public void writeMarker(String token) {
+        emit(FLUSH_PREFIX, token);
+    }
+
+    public static boolean isMarker(Record record, String token) {
+        return record.hasValue()
+                && new String(RecordField.bytes(record.value()), UTF_8)
+                        .contains(Base64.getEncoder().encodeToString(token.getBytes(UTF_8)));
+    }
+}

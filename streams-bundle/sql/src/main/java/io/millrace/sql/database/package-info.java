@@ -1,0 +1,2 @@
+/** The databases that sources read and sinks write. */
+package io.millrace.sql.database;

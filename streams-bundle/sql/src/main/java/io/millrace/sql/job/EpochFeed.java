@@ -1,0 +1,163 @@
+package io.millrace.sql.job;
+
+import io.millrace.sql.dataflow.Dataflow;
+import io.millrace.sql.dataflow.Operation;
+import io.millrace.sql.epoch.EpochRecord;
+import io.millrace.sql.epoch.Epochs;
+import io.millrace.sql.epoch.Snapshot;
+import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.platform.Topics;
+import io.millrace.streams.flow.UnrecoverableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The first stage of a transactional view: chooses the steps, and reads each input exactly to the end of each. */
+final class EpochFeed implements StepFeed {
+
+    /** After this time, records of a table without an epoch get one. */
+    private static final long REQUEST_MILLIS = 200;
+
+    private final Epochs epochs;
+    private final List<ViewInput> inputs;
+    /** The topic id of each input. */
+    private final List<String> ids;
+
+    private final Set<String> topics;
+    private final Set<String> compacted;
+    private final AtomicBoolean timelineChanged = new AtomicBoolean(true);
+    private Snapshot previous = Snapshot.NONE;
+    private Snapshot target;
+    private boolean open;
+    /** The inputs before this one have reached the target. */
+    private int index;
+
+    private long requestedAt;
+
+    EpochFeed(Dataflow dataflow, List<ViewInput> inputs, Epochs epochs, Saved saved) {
+        this.epochs = epochs;
+        this.inputs = inputs;
+        this.ids = Exprs.map(inputs, input -> epochs.id(input.topic()));
+        this.topics = Set.copyOf(ids);
+        this.compacted = dataflow.reads()
+                .map(Operation.Read::format)
+                .filter(format -> format.own() && !format.isAppendOnly())
+                .map(TopicFormat::topic)
+                .collect(Collectors.toSet());
+        this.target = saved.snapshot();
+        this.open = saved.open();
+        if (!target.equals(Snapshot.NONE) && !target.ends().keySet().equals(topics)) {
+            throw new UnrecoverableException("one of the topics " + dataflow.topics()
+                    + " was deleted; drop the view or sink and create it again");
+        }
+    }
+
+    /** Returns the listener, which the caller must remove. */
+    Runnable listen(Runnable wakeup) {
+        Runnable listener = () -> {
+            timelineChanged.set(true);
+            wakeup.run();
+        };
+        epochs.timeline().listen(listener, topics);
+        return listener;
+    }
+
+    @Override
+    public Outcome advance(long step, long now) {
+        if (!open) {
+            previous = target;
+            return aim(() -> epochs.timeline().next(topics, target), now);
+        }
+        for (; index < inputs.size(); index++) {
+            ViewInput input = inputs.get(index);
+            if (input.position() < end(target, index)) {
+                if (step > 1) {
+                    requireTombstones(input, now);
+                }
+                return input.processNext() ? Outcome.PROGRESS : Outcome.WAITING;
+            }
+        }
+        return complete(now);
+    }
+
+    /** A view that has a row and misses its tombstone would keep it. A new view has no rows yet. */
+    private void requireTombstones(ViewInput input, long now) {
+        if (input.hasHead()
+                && now - input.head().timestamp() > Topics.TOMBSTONE_MILLIS
+                && input.followsGap()
+                && compacted.contains(input.topic())) {
+            throw new UnrecoverableException("it has lagged behind topic " + input.topic()
+                    + " for longer than that keeps tombstones; drop the view or sink and create it again");
+        }
+    }
+
+    /** A record beyond the target may have replaced one before it. The step then continues to a later epoch. */
+    private Outcome complete(long now) {
+        for (int i = 0; i < inputs.size(); i++) {
+            ViewInput input = inputs.get(i);
+            if (compacted.contains(input.topic()) && end(target, i) > end(previous, i) && !input.isCaughtUp()) {
+                if (!input.hasHead()) {
+                    return Outcome.WAITING;
+                }
+                if (epochs.mayBeCompacted(input.topic(), now - input.head().timestamp())) {
+                    return aim(() -> epochs.timeline().latest(topics).filter(latest -> latest.isAfter(target)), now);
+                }
+            }
+        }
+        open = false;
+        return Outcome.STEP_COMPLETE;
+    }
+
+    private long end(Snapshot snapshot, int input) {
+        return snapshot.end(ids.get(input), inputs.get(input).partition());
+    }
+
+    private Outcome aim(Supplier<Optional<Snapshot>> choice, long now) {
+        boolean due = Math.abs(now - requestedAt) > REQUEST_MILLIS;
+        if (due) {
+            requestedAt = now;
+            requestEpochs();
+        }
+        Optional<Snapshot> next = timelineChanged.getAndSet(false) || due ? choice.get() : Optional.empty();
+        // A schema change precedes its epochs in the log, so it is known by now.
+        if (next.isEmpty() || !inputs.stream().allMatch(input -> input.follow(now))) {
+            return Outcome.WAITING;
+        }
+        target = next.get();
+        open = true;
+        index = 0;
+        timelineChanged.set(true);
+        return Outcome.PROGRESS;
+    }
+
+    private void requestEpochs() {
+        for (int i = 0; i < inputs.size(); i++) {
+            ViewInput input = inputs.get(i);
+            List<Long> ends = epochs.timeline()
+                    .newest(ids.get(i))
+                    .map(EpochRecord.Result::ends)
+                    .orElse(null);
+            if (ends != null && input.partition() >= ends.size()) {
+                throw new UnrecoverableException(
+                        "topic " + input.topic() + " has new partitions; drop its object and create it again");
+            } else if (ends == null || (input.hasHead() && input.position() >= ends.get(input.partition()))) {
+                epochs.requestEpoch(input.topic());
+            }
+        }
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return target;
+    }
+
+    @Override
+    public Saved save() {
+        return new Saved(target, open, Map.of(), 0);
+    }
+}

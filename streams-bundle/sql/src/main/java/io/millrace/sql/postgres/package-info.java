@@ -1,2 +1,0 @@
-/** The PostgreSQL databases that sources read and sinks write. */
-package io.millrace.sql.postgres;
