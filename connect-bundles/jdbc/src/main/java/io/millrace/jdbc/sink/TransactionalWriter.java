@@ -145,7 +145,7 @@ public final class TransactionalWriter implements SinkWriter {
             revisionOffset = offset;
             return false;
         }
-        points.marker(marker);
+        points.marker(marker, offset);
         markerOffset = offset;
         return true;
     }
@@ -164,8 +164,8 @@ public final class TransactionalWriter implements SinkWriter {
     }
 
     private void commitIfPossible(long nextOffset) throws SQLException {
-        CommitMarker marker = points.before(nextOffset);
-        if (marker != null && committed == null) {
+        CommitMarker marker = committed == null ? points.before(nextOffset) : null;
+        if (marker != null) {
             write();
             if (offsetStore != null) {
                 offsetStore.store(connection, nextOffsets);
