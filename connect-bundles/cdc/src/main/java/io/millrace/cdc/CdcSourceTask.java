@@ -3,6 +3,7 @@ package io.millrace.cdc;
 import io.debezium.connector.postgresql.PostgresConnectorTask;
 import io.millrace.cdc.owned.OwnedCapture;
 import io.millrace.cdc.stream.LowLatencyTask;
+import io.millrace.cdc.stream.TableTopics;
 import io.millrace.cdc.type.ColumnConverter;
 import io.millrace.cdc.type.RowRecords;
 import io.millrace.database.plugin.Drivers;
@@ -82,6 +83,9 @@ public final class CdcSourceTask extends SourceTask {
         Position stored = new Position(context.offsetStorageReader().offset(partition));
         releaseOwner();
         owner = OwnedCapture.open(properties, !stored.none(), true);
+        if (owner != null) {
+            running.setOwnerSnapshots(table -> owner.requestSnapshot(TableTopics.topic(properties, table.schema(), table.name())));
+        }
         prepared = owner == null ? Preparation.of(properties, stored) : Preparation.of(OwnedCapture.withTransactions(owner.settings(properties)), stored, owner.snapshots());
         if (prepared.position().none()) {
             committed = false;

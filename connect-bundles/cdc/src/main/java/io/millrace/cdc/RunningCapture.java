@@ -3,11 +3,13 @@ package io.millrace.cdc;
 import io.debezium.connector.common.BaseSourceTask;
 import io.debezium.pipeline.signal.SignalRecord;
 import io.millrace.cdc.stream.StreamSignals;
+import io.millrace.database.sql.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** The state of a CDC task in this process, for threads that report its status or send it requests. Thread-safe. */
@@ -22,6 +24,7 @@ final class RunningCapture {
     private volatile String phase = "waits for the server";
     private volatile String failure;
     private volatile boolean restartRequested;
+    private volatile Consumer<TableName> ownerSnapshots = _ -> {};
 
     private RunningCapture(String connector) {
         this.connector = connector;
@@ -65,6 +68,15 @@ final class RunningCapture {
         if (failure != null) {
             throw new ConnectException(failure);
         }
+    }
+
+    void setOwnerSnapshots(Consumer<TableName> requests) {
+        ownerSnapshots = requests;
+    }
+
+    /** A SQL source that owns the connector does not read incremental snapshots, and takes its own. */
+    void requestOwnerSnapshot(TableName table) {
+        ownerSnapshots.accept(table);
     }
 
     boolean isRestartRequested() {

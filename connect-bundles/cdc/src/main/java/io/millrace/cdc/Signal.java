@@ -43,6 +43,11 @@ final class Signal {
      * @throws ConnectException if no task can process it
      */
     static Map<String, Object> send(Map<String, String> properties, Map<String, Object> signal) {
+        return send(properties, signal, true);
+    }
+
+    /** @param repairs whether a snapshot may find rows that the topics lack */
+    static Map<String, Object> send(Map<String, String> properties, Map<String, Object> signal, boolean repairs) {
         String type = String.valueOf(signal.getOrDefault("type", "execute-snapshot"));
         if (!TYPES.contains(type)) {
             throw new ConfigException("unknown signal type " + type + "; use one of "
@@ -65,6 +70,9 @@ final class Signal {
                 Selection selection =
                         ServerCheck.selection(sql, properties, Publication.of(sql, properties.get("publication.name")));
                 List<TableName> tables = tables(data.get(TABLES), selection, PostgresTables.of(sql), properties);
+                if (repairs) {
+                    tables.forEach(running::requestOwnerSnapshot);
+                }
                 // Debezium takes the first condition for a table, so the user's come first.
                 List<Object> conditions = new ArrayList<>(
                         data.get(CONDITIONS) instanceof List<?> userConditions ? userConditions : List.of());

@@ -125,6 +125,7 @@ final class SilentChanges {
                         connector,
                         table.name().quoted());
                 added |= pending.add(table.name().quoted());
+                running.requestOwnerSnapshot(table.name());
                 requestedFrom = null;
             }
         }
@@ -199,7 +200,8 @@ final class SilentChanges {
             completedBefore = running.completedSnapshots();
             Signal.send(
                     properties,
-                    Map.of("type", "execute-snapshot", "data", Map.of("data-collections", List.copyOf(tables))));
+                    Map.of("type", "execute-snapshot", "data", Map.of("data-collections", List.copyOf(tables))),
+                    false);
             requestedFrom = running;
             checks = 0;
             completed = false;

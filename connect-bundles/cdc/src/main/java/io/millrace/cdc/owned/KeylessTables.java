@@ -88,7 +88,7 @@ public final class KeylessTables {
         if (visibility != null
                 && snapshots.contains(record.topic())
                 && visibility.sees(event.getStruct("source").getInt64("txId").intValue())) {
-            record.headers().addBoolean(CaptureOwner.IN_SNAPSHOT, true);
+            record.headers().addBoolean(CaptureOwner.REDUNDANT, true);
         }
         return true;
     }

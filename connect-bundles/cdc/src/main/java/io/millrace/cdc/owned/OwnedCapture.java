@@ -44,8 +44,9 @@ public final class OwnedCapture implements AutoCloseable {
     private final CaptureOwner.Session session;
     private final String transactionTopic;
     private final KeylessTables keyless;
-    private final boolean reportsFields;
+    private final boolean isPostgres;
     private final Set<String> snapshots;
+    private final Map<String, String> routes;
     private final Map<String, Long> covered;
     private final Boundaries boundaries = new Boundaries();
     private final Queue<Map.Entry<String, List<String>>> newFields = new ConcurrentLinkedQueue<>();
@@ -61,9 +62,10 @@ public final class OwnedCapture implements AutoCloseable {
     private volatile long reportedNanos = System.nanoTime();
     private volatile boolean outdated;
 
-    OwnedCapture(CaptureOwner.Session session, Map<String, String> config, boolean reportsFields) {
-        this.reportsFields = reportsFields;
+    OwnedCapture(CaptureOwner.Session session, Map<String, String> config, boolean isPostgres) {
+        this.isPostgres = isPostgres;
         this.snapshots = session.snapshots();
+        this.routes = ColumnHeader.parse(session.settings().getOrDefault(CaptureOwner.ROUTES, ""));
         this.covered = session.snapshotPositions();
         this.session = session;
         this.transactionTopic = transactionTopic(config);
@@ -71,10 +73,10 @@ public final class OwnedCapture implements AutoCloseable {
     }
 
     /**
-     * @param reportsFields whether the log lacks DDL, so that only the fields of events show it
+     * @param isPostgres its log lacks DDL, so only the fields of events show it
      * @return null if no source owns the connector
      */
-    public static OwnedCapture open(Map<String, String> config, boolean hasOffset, boolean reportsFields) {
+    public static OwnedCapture open(Map<String, String> config, boolean hasOffset, boolean isPostgres) {
         if (!OWNED_NAME.matcher(config.getOrDefault("name", "")).matches()) {
             return null;
         }
@@ -83,7 +85,7 @@ public final class OwnedCapture implements AutoCloseable {
             throw new RetriableException("the SQL service has not started");
         }
         return retriable(() -> owner.open(config, hasOffset))
-                .map(session -> new OwnedCapture(session, config, reportsFields))
+                .map(session -> new OwnedCapture(session, config, isPostgres))
                 .orElse(null);
     }
 
@@ -118,7 +120,6 @@ public final class OwnedCapture implements AutoCloseable {
 
     /** Whether the owner wants a snapshot of the table that has this topic under its present name. */
     public Predicate<String> snapshots() {
-        Map<String, String> routes = ColumnHeader.parse(session.settings().getOrDefault(CaptureOwner.ROUTES, ""));
         return topic -> snapshots.contains(routes.getOrDefault(topic, topic));
     }
 
@@ -138,6 +139,11 @@ public final class OwnedCapture implements AutoCloseable {
         if (position >= covered.getOrDefault(topic, Long.MAX_VALUE)) {
             invalidate(topic);
         }
+    }
+
+    /** @param topic that of the table under its present name. Thread-safe. */
+    public void requestSnapshot(String topic) {
+        invalidate(routes.getOrDefault(topic, topic));
     }
 
     private void invalidate(String topic) {
@@ -213,15 +219,21 @@ public final class OwnedCapture implements AutoCloseable {
             return;
         }
         event.put("transaction", null);
+        if (isPostgres
+                && "r".equals(event.get("op"))
+                && "incremental".equals(event.getStruct("source").get("snapshot"))) {
+            // Such a row can be ahead of the stream. It is for other consumers; the owner takes its own snapshots.
+            record.headers().addBoolean(CaptureOwner.REDUNDANT, true);
+            return;
+        }
         lastEnd = -1;
         if (!keyless.inspect(record, event, passed)) {
             invalidate(record.topic());
         }
-        if ("r".equals(event.get("op"))
-                && !"incremental".equals(event.getStruct("source").get("snapshot"))) {
+        if ("r".equals(event.get("op"))) {
             interrupted();
         }
-        if (reportsFields && !event.schema().equals(schemas.put(record.topic(), event.schema()))) {
+        if (isPostgres && !event.schema().equals(schemas.put(record.topic(), event.schema()))) {
             newFields.add(Map.entry(
                     record.topic(),
                     event.schema().field("after").schema().fields().stream()

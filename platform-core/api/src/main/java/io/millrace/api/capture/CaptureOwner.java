@@ -14,8 +14,8 @@ public interface CaptureOwner {
     /** The setting that lists the topics of tables without a key, whose events must not be applied twice. */
     String KEYLESS = "millrace.owner.keyless";
 
-    /** The header of such a table's event that the preceding snapshot already has. */
-    String IN_SNAPSHOT = "millrace.in.snapshot";
+    /** The header of an event that SQL skips, because other events have its effect at the right point. */
+    String REDUNDANT = "millrace.redundant";
 
     /** The setting that says that the URL has variables. The stored task settings then have the URL, not its password. */
     String URL_HAS_VARIABLES = "millrace.owner.url.variables";

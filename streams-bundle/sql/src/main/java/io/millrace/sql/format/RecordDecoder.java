@@ -51,7 +51,7 @@ public final class RecordDecoder {
         /** Changes one copy of a row in a table without a key. Each is a {@link Put}, an {@link Unreadable} or null. */
         record Replace(Change removed, Change added) implements Change {}
 
-        /** The event has an earlier schema, and a snapshot follows. */
+        /** Other events have its effect, as when it has an earlier schema and a snapshot follows. */
         record Superseded() implements Change {}
     }
 
@@ -64,6 +64,7 @@ public final class RecordDecoder {
     private final JsonMembers wrapper = new JsonMembers(List.of("schema", "payload"));
     private final JsonMembers event = new JsonMembers(List.of("before", "after", "op"));
     private byte[] typesHeader;
+    private boolean redundant;
     private Map<String, String> exactValues = Map.of();
 
     /** The JSON that is being read. */
@@ -113,10 +114,7 @@ public final class RecordDecoder {
             }
             open(record.value());
             if (format.envelope() == TopicFormat.Envelope.DEBEZIUM) {
-                if (isKeyless()
-                        && (record.offset() < guard.snapshot()
-                                || Stream.of(record.headers())
-                                        .anyMatch(header -> header.key().equals(CaptureOwner.IN_SNAPSHOT)))) {
+                if (redundant || (isKeyless() && record.offset() < guard.snapshot())) {
                     return new Change.Superseded();
                 }
                 event.scan(json, start, end);
@@ -247,7 +245,9 @@ public final class RecordDecoder {
         exactValues = Map.of();
         // A database's event without the header has no such column any more.
         byte[] types = guard == null ? typesHeader : null;
+        redundant = false;
         for (Header header : record.headers()) {
+            redundant |= guard != null && header.key().equals(CaptureOwner.REDUNDANT);
             if (header.key().equals(ColumnHeader.VALUES) && header.value() != null) {
                 exactValues = byColumn(header.value());
             } else if (header.key().equals(ColumnHeader.TYPES) && header.value() != null) {

@@ -58,6 +58,13 @@ class SqlSecurityIT {
                 shop.createPipeline(admin);
                 admin.run("CREATE TABLE salaries (id int PRIMARY KEY); CREATE VIEW plain AS TABLE salaries");
                 shop.assertRevenueIsExact(ann);
+                shop.source.run("ALTER TABLE orders RENAME amount TO price; UPDATE orders SET price = 2");
+                admin.run("ALTER SOURCE shop REFRESH TABLE orders");
+                shop.assertRevenueIsExact(ann);
+                admin.run(
+                        "INSERT INTO salaries VALUES (0); CREATE MATERIALIZED VIEW shares AS SELECT 1 / id FROM salaries");
+                assertThat(admin.run("TABLE information_schema.bad_rows")).hasSize(1);
+                assertThat(ann.run("TABLE information_schema.bad_rows")).isEmpty();
                 checkDenials(ann, shop);
                 assertThat(node.send("ann", "POST", "/sql", "{\"sql\": \"TABLE salaries\"}")
                                 .body())
@@ -80,6 +87,10 @@ class SqlSecurityIT {
                 "TABLE plain",
                 "TABLE absent",
                 "TABLE _sql_catalog",
+                "TABLE _sql_epochs",
+                "ALTER SOURCE shop REFRESH TABLE orders",
+                "ALTER SOURCE shop SET (history = '1 second')",
+                "CREATE SOURCE mine FROM '${env:PATH}'",
                 "TABLE \"connect-configs\"",
                 "SELECT (SELECT max(id) FROM salaries) FROM revenue",
                 "SUBSCRIBE shop.orders",

@@ -113,6 +113,9 @@ class SqlSourceIT {
             shop.source.run(change);
             assertExact("TABLE db.parts");
         }
+        shop.source.run("CREATE TABLE loaded (LIKE parts); INSERT INTO loaded (id, title, c) VALUES (3, 'd', now())");
+        shop.source.run("ALTER TABLE parts ATTACH PARTITION loaded FOR VALUES FROM (0) TO (10)");
+        sql.await("TABLE db.parts", shop.source.run("TABLE parts"));
         assertExact("SELECT id, name FROM plain", "SELECT id, title FROM parts");
     }
 
