@@ -12,7 +12,17 @@ final class RecordDeletion {
     /** @see PartitionLog#deleteBefore */
     static long deleteBefore(SegmentedLog log, long offset, long now) {
         try {
-            return log.files().deleteBefore(offset);
+            long start = log.files().deleteBefore(offset);
+            if (log.files().segments().count() > 1
+                    && log.files().segments().first().endOffset() <= start) {
+                // A busy topic grows by gigabytes until the next retention check.
+                log.deleteLater(() -> {
+                    if (log.isOnline()) {
+                        LogRetention.apply(log, 0, now);
+                    }
+                });
+            }
+            return start;
         } catch (KafkaStorageException e) {
             if (!log.isOnline() || !(e.getCause() instanceof IOException cause) || !Shortage.SPACE.isWhy(cause)) {
                 throw e;
