@@ -25,6 +25,7 @@ final class BinlogCapture {
     private final List<SourceRecord> records = new ArrayList<>();
     private final Map<Integer, String> copy = new TreeMap<>();
     private BinlogSourceTask task;
+    private int commits;
 
     BinlogCapture(Map<String, String> settings) {
         this.settings = settings;
@@ -54,6 +55,11 @@ final class BinlogCapture {
 
     List<String> warnings() {
         return task.taskWarnings();
+    }
+
+    /** Returns how many offsets were stored, including those of heartbeats. */
+    int commits() {
+        return commits;
     }
 
     void stop() {
@@ -96,6 +102,7 @@ final class BinlogCapture {
     private void commit(SourceRecord record) throws InterruptedException {
         if (record.sourceOffset() != null) {
             offsets.put(record.sourcePartition(), record.sourceOffset());
+            commits++;
         }
         task.commitRecord(record, null);
         if (record.topic() != null

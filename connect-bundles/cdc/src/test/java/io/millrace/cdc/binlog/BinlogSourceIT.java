@@ -86,6 +86,28 @@ class BinlogSourceIT {
         capture.stop();
     }
 
+    @Test
+    void noChangeIsSkippedAfterDdlHeartbeatsAndARestart() throws Exception {
+        server.run("CREATE TABLE shop.idle (id int PRIMARY KEY, note text)", "INSERT INTO shop.idle VALUES (1, 'a')");
+        Map<String, String> settings = settings("reader", "idle");
+        settings.putAll(Map.of("heartbeat.interval.ms", "1", "connect.keep.alive.interval.ms", "500"));
+        BinlogCapture capture = new BinlogCapture(settings).start();
+        capture.take(1);
+        server.run("UPDATE shop.idle SET note = 'b'");
+        capture.take(1);
+        int before = capture.commits();
+        server.run("ALTER TABLE shop.idle ADD more int");
+        capture.runUntil(() -> capture.commits() > before + 20);
+        capture.stop();
+
+        for (int id = 2; id <= 50; id++) {
+            server.run("INSERT INTO shop.idle VALUES (" + id + ", 'b', 0)");
+        }
+        capture.start().runUntil(() -> capture.copy().containsKey(50));
+        capture.stop();
+        assertThat(capture.copy()).hasSize(50);
+    }
+
     /** The table is also altered between the two snapshots, and the connection is lost during the second. */
     @ParameterizedTest
     @ValueSource(

@@ -58,6 +58,7 @@ public final class LogFilter implements EventListener {
 
     private static final Pattern XA =
             Pattern.compile("XA (START|END|COMMIT|ROLLBACK) (\\S+).*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    private static final int MARIADB_STANDALONE = 1;
     private static final int MARIADB_DDL = 32;
     private static final int MARIADB_PREPARED_XA = 64;
     private static final int IGNORABLE = 0x80;
@@ -79,6 +80,7 @@ public final class LogFilter implements EventListener {
 
     private final Set<Long> versioned = new HashSet<>();
     private boolean ddl;
+    private boolean standalone;
     private boolean topicsUnchecked;
 
     @SuppressWarnings("unchecked") // The dispatcher of a binlog connector has these types.
@@ -152,12 +154,26 @@ public final class LogFilter implements EventListener {
             case WriteRowsEventData rows -> rows(rows.getTableId(), event, next);
             case UpdateRowsEventData rows -> rows(rows.getTableId(), event, next);
             case DeleteRowsEventData rows -> rows(rows.getTableId(), event, next);
-            case QueryEventData query -> query(query, () -> next.accept(event));
+            case QueryEventData query -> {
+                query(query, () -> next.accept(event));
+                endStandaloneStatement();
+            }
             case null, default -> {
                 inspect(event, data);
                 next.accept(event);
             }
         }
+    }
+
+    /**
+     * MariaDB logs no commit after DDL. Debezium would go on counting heartbeats and rotations as events of an open
+     * transaction, and skip that many real events after a restart.
+     */
+    private void endStandaloneStatement() {
+        if (standalone && errors.getProducerThrowable() == null) {
+            source.getOffsetContext().commitTransaction();
+        }
+        standalone = false;
     }
 
     private void inspect(Event event, EventData data) {
@@ -166,6 +182,7 @@ public final class LogFilter implements EventListener {
             case MariadbGtidEventData gtid -> {
                 begin((gtid.getFlags() & MARIADB_PREPARED_XA) != 0);
                 ddl = (gtid.getFlags() & MARIADB_DDL) != 0;
+                standalone = (gtid.getFlags() & MARIADB_STANDALONE) != 0;
             }
             case XAPrepareEventData prepare -> xa.prepare(prepare.isOnePhase());
             // Debezium decompresses the payload itself.
