@@ -22,6 +22,7 @@ import io.millrace.cdc.chunk.Chunks;
 import io.millrace.cdc.chunk.ReadOnlySnapshot;
 import io.millrace.cdc.chunk.SignalledSnapshot;
 import io.millrace.cdc.owned.KeylessTables;
+import io.millrace.cdc.type.MetadataConnection;
 import java.util.Optional;
 
 /**
@@ -63,6 +64,8 @@ public record PostgresChangeEventSourceFactory(
 
     @Override
     public StreamingChangeEventSource<PostgresPartition, PostgresOffsetContext> getStreamingChangeEventSource() {
+        // This is the streaming thread, and it reads the catalog before its first message.
+        MetadataConnection.set(connections.mainConnection());
         return new PostgresStreamingChangeEventSource(
                 config,
                 snapshots,
