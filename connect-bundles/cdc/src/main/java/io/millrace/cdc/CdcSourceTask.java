@@ -235,7 +235,7 @@ public final class CdcSourceTask extends SourceTask {
 
     /** Millrace looks for this by its name, and shows them in the task's status. */
     public List<String> taskWarnings() {
-        return running.warnings().all();
+        return OwnedCapture.relevant(owner, running.warnings().all());
     }
 
     /** Millrace looks for this by its name: a row may be far larger than Kafka's default limit. */

@@ -1,11 +1,13 @@
 package io.millrace.cdc;
 
+import io.millrace.database.postgres.PostgresPublication;
 import io.millrace.database.postgres.ReplicationSlot;
 import io.millrace.database.sql.Engine;
 import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +24,20 @@ final class PublicationWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PublicationWatch.class);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
+    private static final String MEMBERSHIPS = """
+        SELECT prrelid, r.oid, nspname, relname FROM pg_publication p JOIN pg_publication_rel r ON prpubid = p.oid
+          JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE pubname = ?\
+        """;
+
     private PublicationWatch() {}
 
     /** Runs until the latch is released. */
     static void run(RunningCapture running, Supplier<Preparation.Prepared> prepared, CountDownLatch stopping) {
+        Map<Long, Long> memberships = new HashMap<>();
         try {
             while (!stopping.await(INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
                 if (running.isStreaming()) {
-                    check(running, prepared.get());
+                    check(running, prepared.get(), memberships);
                 }
             }
         } catch (InterruptedException _) {
@@ -48,17 +56,21 @@ final class PublicationWatch {
         }
     }
 
-    private static void check(RunningCapture running, Preparation.Prepared prepared) {
+    private static void check(RunningCapture running, Preparation.Prepared prepared, Map<Long, Long> memberships) {
         Map<String, String> properties = prepared.debezium();
         String name = properties.get("publication.name");
         try (Sql sql = CaptureConfig.connect(properties)) {
             Publication publication = Publication.of(sql, name);
             if (publication.state().exists()) {
+                if (!prepared.published().isEmpty()) {
+                    checkDefinition(sql, running, publication.state(), properties, memberships);
+                }
                 for (TableName table : prepared.published()) {
                     if (!publication.covered().contains(table)
                             && sql.text("SELECT to_regclass(?)", Engine.POSTGRESQL.quote(table)) != null) {
                         running.warnings()
                                 .add(Warnings.rowsRemain("table " + table.quoted() + " left the publication"));
+                        running.requestOwnerSnapshot(table);
                         running.requestRestart();
                     }
                 }
@@ -75,5 +87,32 @@ final class PublicationWatch {
             // The task reports connection problems to the operator.
             LOG.debug("cannot check publication {}", name, e);
         }
+    }
+
+    /** @param memberships by table, the id of its entry in the publication at the last check */
+    private static void checkDefinition(
+            Sql sql,
+            RunningCapture running,
+            PostgresPublication publication,
+            Map<String, String> properties,
+            Map<Long, Long> memberships)
+            throws SQLException {
+        if (!publication.allOperations()
+                && PublishedOperations.of(properties).clause().isEmpty()
+                && !Boolean.parseBoolean(properties.get(CaptureConfig.SKIPS_TRUNCATE))) {
+            running.warnings()
+                    .add("its publication leaves changes out; run "
+                            + publication.alter("SET (publish = 'insert, update, delete, truncate')")
+                            + ", restart the connector and run millrace capture snapshot");
+        }
+        sql.each(
+                MEMBERSHIPS,
+                row -> {
+                    Long before = memberships.put(row.getLong(1), row.getLong(2));
+                    if (before != null && before != row.getLong(2)) {
+                        running.requestOwnerSnapshot(new TableName(row.getString(3), row.getString(4)));
+                    }
+                },
+                publication.name());
     }
 }

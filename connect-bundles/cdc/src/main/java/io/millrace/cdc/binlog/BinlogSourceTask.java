@@ -277,7 +277,9 @@ public final class BinlogSourceTask extends SourceTask {
 
     /** The runtime finds this method by name and shows the warnings in the task's status. */
     public List<String> taskWarnings() {
-        return Stream.concat(link.warnings().all().stream(), link.resends().warnings().stream())
+        return Stream.concat(
+                        OwnedCapture.relevant(link.owner(), link.warnings().all()).stream(),
+                        link.resends().warnings().stream())
                 .toList();
     }
 

@@ -31,6 +31,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 public final class OwnedCapture implements AutoCloseable {
 
     private static final Pattern OWNED_NAME = Pattern.compile("sql-\\w+-[0-9a-f]{8}");
+    private static final Pattern FOLLOWED = Pattern.compile("the server logs no deletes|were logged as a statement");
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MARK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final String POSITION = "lsn";
@@ -121,6 +122,13 @@ public final class OwnedCapture implements AutoCloseable {
     /** Whether the owner wants a snapshot of the table that has this topic under its present name. */
     public Predicate<String> snapshots() {
         return topic -> snapshots.contains(routes.getOrDefault(topic, topic));
+    }
+
+    /** Leaves out the warnings about changes without events, which the owner follows or reports itself. */
+    public static List<String> relevant(OwnedCapture owner, List<String> warnings) {
+        return warnings.stream()
+                .filter(warning -> owner == null || !FOLLOWED.matcher(warning).find())
+                .toList();
     }
 
     /** Whether the task must begin again, with a new instance. */

@@ -24,9 +24,9 @@ import io.millrace.cdc.ProductClasses;
 import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.TaskStopper;
 import io.millrace.cdc.binlog.hook.LogSignals;
-import io.millrace.cdc.copy.mysql.MysqlDatabase;
 import io.millrace.cdc.stream.LowLatencyTask;
 import io.millrace.cdc.type.UncheckedStruct;
+import io.millrace.database.mysql.MysqlAddress;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
@@ -210,8 +210,7 @@ class UpstreamInternalsTest {
         resolve(
                 "RepeatedSnapshot.TEMPORARY_HISTORY",
                 () -> plugin.newInstance(RepeatedSnapshot.TEMPORARY_HISTORY, SchemaHistory.class));
-        assertThat(resolve("MysqlDatabase.driver", () -> call(MysqlDatabase.class, "driver")))
-                .isInstanceOf(Driver.class);
+        assertThat(resolve("MysqlAddress.driver", MysqlAddress::driver)).isInstanceOf(Driver.class);
     }
 
     @Test

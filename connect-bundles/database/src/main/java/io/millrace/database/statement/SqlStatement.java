@@ -93,6 +93,11 @@ public final class SqlStatement {
         return emptied;
     }
 
+    /** Whether it deletes the rows that would violate a new key. */
+    public boolean ignoresDuplicates() {
+        return modifiers.contains("IGNORE");
+    }
+
     public boolean truncates() {
         return verb.equals("TRUNCATE");
     }

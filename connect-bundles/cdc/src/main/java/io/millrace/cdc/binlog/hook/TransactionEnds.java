@@ -74,7 +74,9 @@ final class TransactionEnds {
                         statement.filled(),
                         statement.redefined(),
                         statement.emptied(),
-                        statement.changesRows() ? statement.mentioned() : List.<SqlStatement.Name>of())
+                        statement.changesRows() || statement.ignoresDuplicates()
+                                ? statement.mentioned()
+                                : List.<SqlStatement.Name>of())
                 .flatMap(Collection::stream)
                 .forEach(table -> link.owner().altered(topic(table), MysqlServer.position(file, position)));
     }

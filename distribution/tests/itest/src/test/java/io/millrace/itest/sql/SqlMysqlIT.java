@@ -74,6 +74,12 @@ class SqlMysqlIT {
             awaitCopy(node, server, 3);
             sql.run("ALTER SOURCE shop ADD TABLE later");
             assertThat(sql.run("TABLE shop.later")).containsExactly("1");
+            if (kind.equals("mariadb")) {
+                server.run("ALTER TABLE shop.later ADD a int DEFAULT 0", "INSERT INTO shop.later VALUES (2, 0)");
+                sql.run("FLUSH");
+                server.run("ALTER IGNORE TABLE shop.later ADD UNIQUE (a)");
+                sql.await("TABLE shop.later", List.of("1|0"));
+            }
             node.kill();
         }
         server.run(
