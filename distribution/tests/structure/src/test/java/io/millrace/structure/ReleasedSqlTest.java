@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedSqlTest {
 
     private static final Pattern OPTION =
-            Pattern.compile("\\b(?:number|list|choice|isOnByDefault)\\((\"[a-z_]+\")(?:, ([A-Z_]+|[\\d_]+),)?");
+            Pattern.compile("\\b(?:number|millis|list|choice|isOnByDefault)\\((\"[a-z_]+\")(?:, ([A-Z_]+|[\\d_]+),)?");
 
     @Test
     void theSqlSurfaceIsTheReleasedOne() throws IOException, ReflectiveOperationException {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -160,6 +161,15 @@ record Listings(Resources resources, Permissions permissions) {
     /** An error may quote a row of the input, or a connector's settings. */
     private String error(ObjectStatus status) {
         boolean seesInput = seesInput(permissions, status.entry());
+        Optional<String> refusal = resources
+                .rebuilds
+                .refusal(status.entry())
+                .filter(_ -> seesInput
+                        && permissions.seesConnectors()
+                        && !status.jobError().isEmpty());
+        if (refusal.isPresent()) {
+            return status.jobError() + "; or resolve this, and it is rebuilt: " + refusal.get();
+        }
         return Stream.of(
                         seesInput
                                         || status.jobError().isEmpty()

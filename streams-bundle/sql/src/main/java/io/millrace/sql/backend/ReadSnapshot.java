@@ -122,9 +122,8 @@ record ReadSnapshot(Resources resources, Execution execution) {
     }
 
     private boolean isReadable(TopicFormat format, Pin pin) {
-        // A snapshot that is under way makes readers skip the earlier events that do not fit.
         return pin.table != null
-                ? pin.ends.getFirst() >= pin.table.offsets().validFrom() && !pin.table.isChanging()
+                ? pin.table.offsets().allows(pin.ends.getFirst()) && !pin.table.isChanging()
                 : IntStream.range(0, pin.ends.size())
                         .allMatch(partition -> resources.epochs().isIntact(format, partition, pin.ends.get(partition)));
     }

@@ -13,10 +13,10 @@ import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
 import io.millrace.streams.flow.BuiltInJobs;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,7 @@ final class Rebuilds {
 
     private final Resources resources;
     /** Why a view keeps its plan, by its id. */
-    private final Map<String, String> refusals = new HashMap<>();
+    private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
     Rebuilds(Resources resources) {
         this.resources = resources;
@@ -54,6 +54,19 @@ final class Rebuilds {
                 .toList();
     }
 
+    /** Returns why a view was not rebuilt. It may quote the error of a sink's database. */
+    Optional<String> refusal(CatalogEntry view) {
+        return Optional.ofNullable(refusals.get(view.id())).map(Secrets::mask);
+    }
+
+    /** Does not wait for the next health check, which repeats what fails here. */
+    void runSoon() {
+        Thread.ofVirtual()
+                .name("sql-rebuilds")
+                .uncaughtExceptionHandler((_, e) -> LOG.debug("cannot rebuild yet", e))
+                .start(this::run);
+    }
+
     synchronized void run() {
         List<CatalogEntry> views = jobs(resources.catalog.read());
         refusals.keySet().retainAll(Exprs.map(views, CatalogEntry::id));
@@ -63,6 +76,7 @@ final class Rebuilds {
                 catalog.current(view)
                         .filter(current -> isDue(catalog, current))
                         .ifPresent(current -> replan(catalog, current));
+                refusals.remove(view.id());
             } catch (SqlException e) {
                 if (!e.getMessage().equals(refusals.put(view.id(), e.getMessage()))) {
                     LOG.warn(

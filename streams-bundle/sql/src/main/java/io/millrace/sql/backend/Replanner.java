@@ -23,9 +23,12 @@ import io.millrace.sql.source.ColumnChanges;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -65,6 +68,7 @@ record Replanner(Resources resources, Catalog catalog, CatalogEntry view) {
         if (!old.isTransactional()) {
             throw SqlException.unsupported("rebuilding the eventually consistent " + view.describe());
         }
+        requireLabels();
         RowFormat before = old.output();
         Command.CreateMaterializedView query = view.kind() == ObjectKind.SINK ? null : bind();
         Relation from = query == null ? member(view.dependencies().getFirst()).relation() : null;
@@ -86,6 +90,26 @@ record Replanner(Resources resources, Catalog catalog, CatalogEntry view) {
                 query == null ? List.of() : List.of(Creation.member(query, after)),
                 planned.withOutput(new RowFormat(
                         after.topic(), after.columns(), after.key(), false, before.surrogate(), after.text())));
+    }
+
+    /** A comparison with a label that was renamed would never be true again. */
+    private void requireLabels() {
+        String queries = Stream.concat(
+                        Stream.of(view), view.dependencies().stream().flatMap(name -> catalog.owner(name).stream()))
+                .map(CatalogEntry::text)
+                .collect(Collectors.joining());
+        for (List<Column> pair : changedColumns()) {
+            for (String label : pair.getFirst().type().labels()) {
+                if (pair.getLast().type().isEnum()
+                        && !pair.getLast().type().labels().contains(label)
+                        && Pattern.compile("['{,\"] *" + Pattern.quote(label.replace("'", "''")) + " *['},\"]")
+                                .matcher(queries)
+                                .find()) {
+                    throw SqlState.INVALID_TEXT_REPRESENTATION.error(view.describe() + " names a label that column "
+                            + pair.getFirst().name() + " no longer has");
+                }
+            }
+        }
     }
 
     private void requireCompatible(RowFormat before, RowFormat after) {

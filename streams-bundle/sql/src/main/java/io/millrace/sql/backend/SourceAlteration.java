@@ -199,7 +199,8 @@ record SourceAlteration(Resources resources, Permissions permissions, SourceCrea
         Set<String> topics = SourceTables.members(source).keySet();
         topics.forEach(topic -> permissions.require(Permissions.Action.DELETE, topic));
         if (millis >= 0) {
-            topics.forEach(topic -> resources.topics.set(topic, "segment.bytes", SourceCompactor.SEGMENT_BYTES));
+            topics.forEach(topic ->
+                    SourceCompactor.TOPIC_SETTINGS.forEach((name, value) -> resources.topics.set(topic, name, value)));
         }
         resources.databases.configure(source, Map.of(SourceCompactor.HISTORY, Long.toString(millis)));
     }

@@ -26,7 +26,7 @@ final class SourceCompactor implements Runnable {
     /** The connector setting with the history. Without it, or with -1, the topics keep everything. */
     static final String HISTORY = "millrace.owner.history.ms";
     /** Only whole segments free disk space. */
-    static final int SEGMENT_BYTES = 32 << 20;
+    static final Map<String, Integer> TOPIC_SETTINGS = Map.of("segment.bytes", 32 << 20, "file.delete.delay.ms", 5_000);
 
     private static final Logger LOG = LoggerFactory.getLogger(SourceCompactor.class);
     /** Also the time that running queries get to pass the old events. */

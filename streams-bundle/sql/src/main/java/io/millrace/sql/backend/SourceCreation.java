@@ -95,7 +95,7 @@ record SourceCreation(Resources resources, Permissions permissions, Relations re
         permissions.require(Permissions.Action.WRITE, topic);
         Map<String, String> config = new HashMap<>(Topics.RETAINED);
         if (history >= 0) {
-            config.put("segment.bytes", Integer.toString(SourceCompactor.SEGMENT_BYTES));
+            SourceCompactor.TOPIC_SETTINGS.forEach((name, value) -> config.put(name, value.toString()));
         }
         return new Lifecycle.Topic(Topics.checked(topic), 1, config);
     }

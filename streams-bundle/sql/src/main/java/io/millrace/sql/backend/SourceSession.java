@@ -232,6 +232,9 @@ final class SourceSession implements CaptureOwner.Session {
         if (next.phase() != table.phase()) {
             resources.tables.store(topic, next);
             snapshots.remove(topic);
+            if (next.phase() == SourceTable.Phase.CURRENT) {
+                resources.rebuilds.runSoon();
+            }
         }
         return next;
     }

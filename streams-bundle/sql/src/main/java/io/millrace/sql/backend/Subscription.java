@@ -133,11 +133,12 @@ final class Subscription implements Cursor {
         while (!ready()) {
             check();
             List<Long> next = LogBackend.reporting(() -> followsEpochs ? awaitEpoch() : awaitRecords());
-            scan.followSchema();
-            if (isLater(next)) {
+            if (scan.followSchema(next.getFirst()) && isLater(next)) {
                 ends = next;
                 index = 0;
                 inBatch = true;
+            } else if (isLater(next)) {
+                Node.pause(WAIT_MILLIS);
             }
         }
         if (parts != null) {

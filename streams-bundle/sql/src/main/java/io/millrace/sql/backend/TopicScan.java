@@ -119,8 +119,8 @@ final class TopicScan implements Cursor {
         return new RecordDecoder(format, target.columns, partition, registry, guard);
     }
 
-    /** Applies the schema changes of a database's table, and fails if one of them stops this reader. */
-    void followSchema() {
+    /** Applies the schema changes of a database's table, and fails if one stops this reader. Returns whether it may stop at the offset. */
+    boolean followSchema(long end) {
         SourceTable now =
                 isDatabaseTable ? resources.tables.find(format.topic()).orElse(table) : null;
         if (now != null) {
@@ -132,6 +132,7 @@ final class TopicScan implements Cursor {
                 parts.forEach(part -> part.source.use(decoder(part.number)));
             }
         }
+        return now == null || (!now.isChanging() && now.offsets().allows(end));
     }
 
     @Override

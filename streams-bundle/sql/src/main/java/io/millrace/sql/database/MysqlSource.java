@@ -91,7 +91,7 @@ final class MysqlSource implements SourceServer {
                 id(table.name()),
                 RelationName.of(table.name()),
                 0,
-                Map.of(0L, (long) id(Exprs.map(fields, field -> field.name() + field.version())
+                Map.of((long) id(table.name()), (long) id(Exprs.map(fields, field -> field.name() + field.version())
                         .toString())),
                 fields,
                 key.stream().map(TableLayout.Field::number).sorted().toList(),

@@ -22,12 +22,24 @@ import java.util.stream.Stream;
 /** Reads the tables of a PostgreSQL database as a source sees them. */
 final class PostgresLayouts {
 
+    private static final String RELATIONS = """
+        SELECT c.oid, relfilenode::bigint + coalesce((SELECT sum(i.xmin::text::bigint) FROM pg_inherits i WHERE inhrelid = c.oid), 0), t.xmin::text::bigint
+        FROM pg_class c JOIN pg_type t ON t.oid = reltype WHERE relkind IN ('r', 'p')\
+        """;
+    /** The tables whose policies let the user read all rows. pg_get_expr would wait for their locks. */
+    private static final String UNFILTERED = """
+        SELECT polrelid FROM pg_policy WHERE polcmd IN ('r', '*')
+          AND EXISTS (SELECT FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)
+        GROUP BY 1 HAVING bool_and(polpermissive) AND bool_or(polqual::text ~ '^.CONST .* :constvalue 1 . 1 ')\
+        """;
+
     private static final int MAX_DIGITS = 1000;
     /** Types whose values the connector writes in their text form. */
     private static final Set<String> AS_TEXT =
             Set.of("bpchar", "citext", "inet", "cidr", "macaddr", "macaddr8", "xml", "ltree");
 
     private final PostgresTables all;
+    private final List<Long> unfiltered;
     private final Map<Long, Long> files = new HashMap<>();
     /** The row type of a table is renamed with it, and changes for little else. */
     private final Map<Long, Long> nameVersions = new HashMap<>();
@@ -38,12 +50,11 @@ final class PostgresLayouts {
 
     PostgresLayouts(Sql sql) throws SQLException {
         all = PostgresTables.of(sql);
-        sql.each(
-                "SELECT c.oid, relfilenode, t.xmin::text::bigint FROM pg_class c JOIN pg_type t ON t.oid = reltype WHERE relkind IN ('r', 'p')",
-                row -> {
-                    files.put(row.getLong(1), row.getLong(2));
-                    nameVersions.put(row.getLong(1), row.getLong(3));
-                });
+        unfiltered = sql.list(UNFILTERED, row -> row.getLong(1));
+        sql.each(RELATIONS, row -> {
+            files.put(row.getLong(1), row.getLong(2));
+            nameVersions.put(row.getLong(1), row.getLong(3));
+        });
         sql.each(
                 "SELECT enumtypid, array_agg(enumlabel::text ORDER BY enumsortorder) FROM pg_enum GROUP BY 1",
                 row -> labels.put(row.getLong(1), Sql.array(row, 2)));
@@ -76,10 +87,10 @@ final class PostgresLayouts {
                 Exprs.map(key, TableLayout.Field::number),
                 key.stream().anyMatch(field -> field.type() == null)
                         ? "its primary key has a column that is left out"
-                        : obstacle(table, all));
+                        : obstacle(table));
     }
 
-    private static String obstacle(PostgresTable table, PostgresTables all) {
+    private String obstacle(PostgresTable table) {
         Optional<String> virtual = all.leaves(table).stream()
                 .flatMap(leaf -> leaf.virtualIdentityProblem().stream())
                 .findFirst();
@@ -97,6 +108,8 @@ final class PostgresLayouts {
             return "its replica identity is neither DEFAULT nor FULL";
         } else if (virtual.isPresent()) {
             return virtual.get();
+        } else if (table.access().filtered() && !unfiltered.contains(table.oid())) {
+            return "row-level security hides rows from its snapshots; give the user BYPASSRLS";
         } else if (table.inherited()) {
             return "other tables inherit from it";
         }

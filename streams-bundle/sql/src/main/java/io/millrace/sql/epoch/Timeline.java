@@ -165,9 +165,8 @@ public final class Timeline {
     }
 
     private boolean holdsAt(EpochRecord.Result result, boolean isItsEpoch, long epoch) {
-        long validFrom =
-                table(result.topic()).map(table -> table.offsets().validFrom()).orElse(0L);
-        return result.ends().getFirst() >= validFrom
+        long end = result.ends().getFirst();
+        return table(result.topic()).map(table -> table.offsets().allows(end)).orElse(end >= 0)
                 && result.roots().entrySet().stream().allMatch(root -> {
                     Map.Entry<Long, EpochRecord.Result> then =
                             history(root.getKey()).floorEntry(epoch);

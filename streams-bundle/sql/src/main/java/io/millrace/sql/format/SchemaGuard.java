@@ -61,7 +61,7 @@ public record SchemaGuard(
 
     /** Returns the message for a change, such as {@code column a of shop.orders was dropped}. */
     public static String describe(String change) {
-        return change + "; drop the views and sinks that read it, and create them again";
+        return change + "; drop the views and sinks that read it and the sinks' tables, and create them again";
     }
 
     /** Returns the name, and then the other names of its column. */

@@ -96,17 +96,20 @@ final class EpochFeed implements StepFeed {
         }
     }
 
-    /** A record beyond the target may have replaced one before it. The step then continues to a later epoch. */
+    /** Compaction or a snapshot beyond the target may have replaced a record before it. The step then continues to a later epoch. */
     private Outcome complete(long now) {
         for (int i = 0; i < inputs.size(); i++) {
             ViewInput input = inputs.get(i);
-            if (compacted.contains(input.topic()) && end(target, i) > end(previous, i) && !input.isCaughtUp()) {
-                if (!input.hasHead()) {
-                    return Outcome.WAITING;
-                }
-                if (epochs.mayBeCompacted(input.topic(), now - input.head().timestamp())) {
-                    return aim(() -> epochs.timeline().latest(topics).filter(latest -> latest.isAfter(target)), now);
-                }
+            boolean overtaken =
+                    compacted.contains(input.topic()) && end(target, i) > end(previous, i) && !input.isCaughtUp();
+            if (overtaken && !input.hasHead()) {
+                return Outcome.WAITING;
+            }
+            if (input.precedesSnapshot(end(target, i))
+                    || (overtaken
+                            && epochs.mayBeCompacted(
+                                    input.topic(), now - input.head().timestamp()))) {
+                return aim(() -> epochs.timeline().latest(topics).filter(latest -> latest.isAfter(target)), now);
             }
         }
         open = false;

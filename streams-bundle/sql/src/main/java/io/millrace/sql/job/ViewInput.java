@@ -158,6 +158,10 @@ final class ViewInput extends InputPartition {
         return followsGap;
     }
 
+    boolean precedesSnapshot(long end) {
+        return table != null && table.offsets().precedesSnapshot(end);
+    }
+
     boolean hasMoved() {
         return position() != flushedPosition;
     }

@@ -100,6 +100,10 @@ public record SchemaChanges(Map<String, Set<String>> readers, LongSupplier posit
             return true;
         }
         boolean rewritten = !now.files().entrySet().containsAll(old.files().entrySet());
+        // The log has neither the TRUNCATE of one partition nor its changes while it was detached.
+        if (rewritten && !now.files().containsKey(now.id())) {
+            return true;
+        }
         return now.fields().stream()
                 .anyMatch(field -> table.past().numbers().getOrDefault(field.name(), field.number()) != field.number()
                         || (field.type() != null

@@ -46,7 +46,17 @@ public record SourceTable(TableLayout layout, Past past, Status status, Offsets 
      * @param snapshot where the last snapshot began, which supersedes all earlier events
      * @param validFrom the least end offset at which a reader has all rows, with all columns
      */
-    public record Offsets(long start, long snapshot, long validFrom) {}
+    public record Offsets(long start, long snapshot, long validFrom) {
+
+        /** A reader that stops before a snapshot may have skipped events that the snapshot supersedes. */
+        public boolean allows(long end) {
+            return end >= validFrom && !precedesSnapshot(end);
+        }
+
+        public boolean precedesSnapshot(long end) {
+            return end < snapshot || (end == snapshot && validFrom > snapshot);
+        }
+    }
 
     /**
      * What readers of old events and views with old names need.
@@ -174,7 +184,8 @@ public record SourceTable(TableLayout layout, Past past, Status status, Offsets 
 
     public Optional<String> stopReason(RelationName name) {
         return Optional.ofNullable(status.reason)
-                .map(reason -> "table " + name + " " + reason + "; run ALTER SOURCE " + name.schema()
+                .map(reason -> "table " + name + " " + reason + "; once the table is as you want it, run ALTER SOURCE "
+                        + name.schema()
                         + " REFRESH TABLE " + name.name()
                         + " to read the table that has this name now, or DROP TABLE to remove it");
     }

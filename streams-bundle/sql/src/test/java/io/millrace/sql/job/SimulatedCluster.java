@@ -421,6 +421,11 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
     }
 
     @Override
+    public Optional<RelationName> databaseTable(ViewJob job, TopicFormat format) {
+        return timeline.table(format.topic()).map(table -> table.layout().name());
+    }
+
+    @Override
     public Epochs epochs() {
         return this;
     }

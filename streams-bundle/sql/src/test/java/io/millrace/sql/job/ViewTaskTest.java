@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.catalog.TableDefinition;
+import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.operator.Problems;
+import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.source.TableLayout;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.State;
 import io.millrace.sql.state.StateSpace;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -232,5 +239,35 @@ class ViewTaskTest {
         assertThatThrownBy(() -> cluster.execute("CREATE MATERIALIZED VIEW v AS " + query))
                 .isInstanceOfSatisfying(
                         SqlException.class, e -> assertThat(e.state()).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED));
+    }
+
+    @Test
+    void aStepThatSkipsAnEventForALaterSnapshotDoesNotEndBeforeIt() {
+        List<TableLayout.Field> fields = Exprs.map(
+                COLUMNS,
+                column -> new TableLayout.Field(
+                        COLUMNS.indexOf(column), column.name(), column.type(), true, null, 0, null, null));
+        SourceTable table = SourceTable.of(
+                new TableLayout(1, RelationName.of("captured"), 0, Map.of(), fields, List.of(0), null),
+                SourceTable.Phase.CURRENT);
+        List<List<String>> results = new ArrayList<>();
+        cluster.onResult = result -> results.add(cluster.rows("v", result.ends()));
+        cluster.offer(new EpochRecord.Schema("captured", table));
+        cluster.transactional = true;
+        cluster.execute("CREATE MATERIALIZED VIEW v AS SELECT sum(n) FROM captured");
+        List<String> rows = List.of("{'id':1,'n':1}", "{'id':2,'renamed':2}", "{'id':1,'n':1}", "{'id':2,'n':2}");
+        for (int i = 0; i < rows.size(); i++) {
+            if (i == 2) {
+                cluster.endEpoch(List.of("captured"));
+                cluster.run(0, 20);
+                cluster.offer(new EpochRecord.Schema("captured", table.with(new SourceTable.Offsets(0, 2, 4))));
+            }
+            cluster.append(
+                    "captured", 0, null, Utils.utf8(("{'op':'u','after':" + rows.get(i) + "}").replace('\'', '"')));
+        }
+        cluster.endEpoch(List.of("captured"));
+        cluster.settle(0);
+
+        assertThat(results).containsExactly(List.of("3"));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.itest.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -256,6 +257,36 @@ class SqlIT {
                 SqlConnection sql = connect(node)) {
             sql.run("FLUSH");
             assertThat(sql.run("TABLE sizes")).isEqualTo(shop.source.run(query));
+        }
+    }
+
+    @Test
+    @Tag(Suite.FAULTS)
+    void aTransactionLargerThanTheHeapAppearsWholeAlsoAfterAKillInItsMiddle() throws Exception {
+        Map<String, String> smallHeap = Map.of("MILLRACE_OPTS", "-Xmx128m -XX:TieredStopAtLevel=1");
+        String count = "SELECT count(*) FROM copied";
+        shop.source.run("CREATE TABLE documents (id int PRIMARY KEY, body text)");
+        try (Millrace node = start(smallHeap);
+                SqlConnection sql = connect(node)) {
+            sql.run("CREATE SOURCE shop FROM '" + shop.url("shop") + "'");
+            sql.run(
+                    "CREATE MATERIALIZED VIEW copied WITH (partitions = 2) AS SELECT id, body, region FROM shop.documents LEFT JOIN shop.customers USING (id)");
+            sql.run("CREATE SINK report FROM copied INTO '" + shop.url("reports") + "'");
+            shop.source.run(
+                    "INSERT INTO documents SELECT i, repeat(md5(i::text), 32) FROM generate_series(1, 150000) i");
+            sql.await("SELECT count(*) > 0 FROM \"shop.public.documents\"", List.of("t"));
+            node.kill();
+        }
+        try (Millrace node = start(smallHeap);
+                SqlConnection sql = connect(node)) {
+            long deadline = System.nanoTime() + 3 * SqlConnection.LIMIT.toNanos();
+            List<String> written = List.of("0");
+            while (written.equals(List.of("0")) && System.nanoTime() < deadline) {
+                assertThat(sql.run(count)).isSubsetOf("0", "150000");
+                written = shop.reports.run(count);
+                Pause.betweenStatusRequests();
+            }
+            assertThat(written).as(node::output).containsExactly("150000");
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.millrace.itest.sql;
 
-import java.util.concurrent.ForkJoinPool;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Pause;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -109,6 +111,8 @@ class SqlSourceIT {
                 "ALTER TABLE parts ADD a int, ADD b numeric(5, 2) DEFAULT 1.5, ADD c timestamptz NOT NULL DEFAULT now(), ADD d int[] DEFAULT '{1,2}', ADD e jsonb DEFAULT '{}', ADD f bool DEFAULT true",
                 "ALTER TABLE parts RENAME name TO title; INSERT INTO parts VALUES (2, 'c')",
                 "ALTER TABLE parts ADD g uuid DEFAULT gen_random_uuid()",
+                "ALTER TABLE parts DETACH PARTITION high; UPDATE high SET a = 1; ALTER TABLE parts ATTACH PARTITION high DEFAULT",
+                "TRUNCATE high",
                 "DROP TABLE low")) {
             shop.source.run(change);
             assertExact("TABLE db.parts");
@@ -148,6 +152,8 @@ class SqlSourceIT {
             shop.source.run(change);
             assertExact("SELECT *, least < most FROM levels", "SELECT *, least < most FROM (" + view + ") t");
         }
+        shop.source.run("ALTER TYPE level RENAME VALUE 'medium' TO 'normal'");
+        assertThatThrownBy(() -> sql.run("FLUSH")).hasMessageContaining("has other labels");
     }
 
     @Test
@@ -208,5 +214,34 @@ class SqlSourceIT {
         assertExact("TABLE pages", query);
         shop.source.run("TRUNCATE visits; INSERT INTO visits VALUES (5), (5)");
         assertExact("TABLE pages", query);
+    }
+
+    @Test
+    void aTableWhosePoliciesHideRowsIsRejected() throws Exception {
+        shop.source.run("""
+     CREATE ROLE tenant LOGIN REPLICATION; GRANT CREATE ON DATABASE shop TO tenant;
+     CREATE TABLE guarded (id int PRIMARY KEY); INSERT INTO guarded VALUES (1), (2);
+     ALTER TABLE guarded OWNER TO tenant, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+     CREATE POLICY one ON guarded USING (id = 1); CREATE POLICY nothing ON guarded USING (false)\
+     """);
+        String create = "CREATE SOURCE db FROM '" + shop.url("shop").replaceFirst("//.*@", "//tenant@")
+                + "' WITH (tables = 'guarded')";
+        assertThatThrownBy(() -> sql.run(create)).hasMessageContaining("BYPASSRLS");
+        shop.source.run("CREATE POLICY everything ON guarded TO tenant USING (true)");
+        sql.run(create);
+        assertExact("TABLE db.guarded");
+    }
+
+    @Test
+    void aPublicationThatLeavesChangesOutIsAFinding() throws Exception {
+        createSource("customers");
+        assertExact("TABLE db.customers");
+        shop.source.run("ALTER PUBLICATION "
+                + shop.source.run("SELECT pubname FROM pg_publication").getFirst() + " SET (publish = 'insert')");
+        node.await("the finding", SqlConnection.LIMIT, () -> findings().contains("leaves changes out"));
+    }
+
+    private String findings() {
+        return assertDoesNotThrow(() -> node.get("/status")).get("health").toString();
     }
 }
