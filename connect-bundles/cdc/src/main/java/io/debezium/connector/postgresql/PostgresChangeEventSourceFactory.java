@@ -1,5 +1,6 @@
 package io.debezium.connector.postgresql;
 
+import io.debezium.DebeziumException;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import io.debezium.connector.postgresql.connection.ReplicationConnection;
 import io.debezium.connector.postgresql.spi.SlotCreationResult;
@@ -23,6 +24,7 @@ import io.millrace.cdc.chunk.ReadOnlySnapshot;
 import io.millrace.cdc.chunk.SignalledSnapshot;
 import io.millrace.cdc.owned.KeylessTables;
 import io.millrace.cdc.type.MetadataConnection;
+import java.sql.SQLException;
 import java.util.Optional;
 
 /**
@@ -47,6 +49,8 @@ public record PostgresChangeEventSourceFactory(
     public SnapshotChangeEventSource<PostgresPartition, PostgresOffsetContext> getSnapshotChangeEventSource(
             SnapshotProgressListener<PostgresPartition> progress,
             NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
+        // This thread takes the snapshot and then streams, and reads the catalog for both.
+        MetadataConnection.set(connections.mainConnection());
         return new PostgresSnapshotChangeEventSource(
                 config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notifications) {
             @Override
@@ -64,8 +68,6 @@ public record PostgresChangeEventSourceFactory(
 
     @Override
     public StreamingChangeEventSource<PostgresPartition, PostgresOffsetContext> getStreamingChangeEventSource() {
-        // This is the streaming thread, and it reads the catalog before its first message.
-        MetadataConnection.set(connections.mainConnection());
         return new PostgresStreamingChangeEventSource(
                 config,
                 snapshots,
@@ -75,7 +77,21 @@ public record PostgresChangeEventSourceFactory(
                 clock,
                 streamed,
                 task,
-                replication);
+                replication) {
+            /** Holding catalog locks while the replication connection opens would deadlock with VACUUM FULL. */
+            @Override
+            public void init(PostgresOffsetContext offset) {
+                super.init(offset);
+                // Streaming up to a snapshot needs the transaction of that snapshot.
+                if (offset == null || offset.getStreamingStoppingLsn() == null) {
+                    try {
+                        connections.mainConnection().commit();
+                    } catch (SQLException e) {
+                        throw new DebeziumException("cannot commit after reading the catalog", e);
+                    }
+                }
+            }
+        };
     }
 
     @Override

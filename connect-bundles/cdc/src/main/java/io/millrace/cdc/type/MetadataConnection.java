@@ -13,7 +13,7 @@ public final class MetadataConnection {
 
     private MetadataConnection() {}
 
-    /** Call on the streaming thread, which ends with its task. */
+    /** Call on the thread of the snapshot and the stream, which ends with its task. */
     public static void set(PostgresConnection connection) {
         CURRENT.set(connection);
     }
