@@ -87,12 +87,29 @@ public sealed interface Statement {
 
     record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Change {}
 
+    /** @param name null to derive it from the relation and the columns */
+    record CreateIndex(String name, boolean ifNotExists, From.Table relation, List<Query.SortItem> keys)
+            implements Change {}
+
+    record DropIndex(List<RelationName> names, boolean ifExists) implements Change {}
+
     /** @param query null for DEFAULT VALUES */
-    record Insert(From.Table table, List<String> columns, Query query) implements Change {}
+    record Insert(
+            From.Table table, List<String> columns, Query query, OnConflict onConflict, List<Query.Item> returning)
+            implements Change {}
 
-    record Update(From.Table table, Map<String, Expression> assignments, Expression where) implements Change {}
+    /** @param assignments none for DO NOTHING */
+    record OnConflict(
+            List<String> columns,
+            String constraint,
+            Map<String, Expression> assignments,
+            Expression where,
+            int position) {}
 
-    record Delete(From.Table table, Expression where, boolean truncate) implements Change {}
+    record Update(From.Table table, Map<String, Expression> assignments, Expression where, List<Query.Item> returning)
+            implements Change {}
+
+    record Delete(From.Table table, Expression where, boolean truncate, List<Query.Item> returning) implements Change {}
 
     record Flush() implements Statement {}
 

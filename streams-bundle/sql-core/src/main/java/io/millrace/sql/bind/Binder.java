@@ -10,6 +10,7 @@ import io.millrace.sql.optimize.Optimizer;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,11 @@ public final class Binder {
                         s.text());
             case Statement.AlterSource s -> new Command.AlterSource(s);
             case Statement.Drop s -> new Command.Drop(s.kind(), s.names(), s.ifExists(), s.cascade());
+            case Statement.CreateIndex _, Statement.DropIndex _ -> throw SqlException.unsupported("an index");
+            case Statement.Insert s
+            when s.onConflict() != null || !s.returning().isEmpty() -> throw SqlException.unsupported("this clause");
+            case Statement.Update s when !s.returning().isEmpty() -> throw SqlException.unsupported("RETURNING");
+            case Statement.Delete s when !s.returning().isEmpty() -> throw SqlException.unsupported("RETURNING");
             case Statement.Insert s -> new ModificationBinder(binding, s.table(), this::optimize).insert(s);
             case Statement.Update s -> new ModificationBinder(binding, s.table(), this::optimize).update(s);
             case Statement.Delete s -> new ModificationBinder(binding, s.table(), this::optimize).delete(s);

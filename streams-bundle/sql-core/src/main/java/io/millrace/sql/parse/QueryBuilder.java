@@ -22,6 +22,7 @@ import io.millrace.sql.grammar.SqlParser.QueryTermContext;
 import io.millrace.sql.grammar.SqlParser.SelectContext;
 import io.millrace.sql.grammar.SqlParser.SelectItemContext;
 import io.millrace.sql.grammar.SqlParser.SetOperationContext;
+import io.millrace.sql.grammar.SqlParser.SortItemContext;
 import io.millrace.sql.grammar.SqlParser.TableContext;
 import io.millrace.sql.grammar.SqlParser.TableQueryContext;
 import io.millrace.sql.grammar.SqlParser.ValuesContext;
@@ -148,14 +149,15 @@ final class QueryBuilder {
         return body instanceof Query.Nested(Query inner) ? inner : Query.of(body, Tokens.position(context));
     }
 
+    Query.Item item(SelectItemContext item) {
+        Expression expression = item.expression() == null
+                ? new Expression.Star(List.of(), Tokens.position(item))
+                : expressions.build(item.expression());
+        return new Query.Item(expression, Tokens.name(item.label() != null ? item.label() : item.name()));
+    }
+
     private Query.Select select(SelectContext context) {
-        List<Query.Item> items = new ArrayList<>();
-        for (SelectItemContext item : context.selectItem()) {
-            Expression expression = item.expression() == null
-                    ? new Expression.Star(List.of(), Tokens.position(item))
-                    : expressions.build(item.expression());
-            items.add(new Query.Item(expression, Tokens.name(item.label() != null ? item.label() : item.name())));
-        }
+        List<Query.Item> items = context.selectItem().stream().map(this::item).toList();
         Map<String, Query.Window> windows = new LinkedHashMap<>();
         for (NamedWindowContext named : context.namedWindow()) {
             if (windows.put(Tokens.name(named.name()), window(named.window())) != null) {
@@ -225,15 +227,16 @@ final class QueryBuilder {
 
     /** Returns no items for null. */
     List<Query.SortItem> order(OrderByContext context) {
-        if (context == null) {
-            return List.of();
-        }
-        return context.sortItem().stream()
-                .map(item -> new Query.SortItem(
-                        expressions.build(item.expression()),
-                        item.DESC() != null,
-                        item.NULLS() != null ? item.FIRST() != null : item.DESC() != null))
-                .toList();
+        return context == null
+                ? List.of()
+                : context.sortItem().stream().map(this::sortItem).toList();
+    }
+
+    Query.SortItem sortItem(SortItemContext item) {
+        return new Query.SortItem(
+                expressions.build(item.expression()),
+                item.DESC() != null,
+                item.NULLS() != null ? item.FIRST() != null : item.DESC() != null);
     }
 
     Query.Window window(WindowContext context) {

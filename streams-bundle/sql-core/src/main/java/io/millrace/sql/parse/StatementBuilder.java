@@ -1,15 +1,14 @@
 package io.millrace.sql.parse;
 
-import io.millrace.sql.ast.Expression;
 import io.millrace.sql.ast.From;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.ast.Statement;
 import io.millrace.sql.grammar.SqlParser.AlterSourceContext;
-import io.millrace.sql.grammar.SqlParser.AssignmentContext;
 import io.millrace.sql.grammar.SqlParser.BeginContext;
 import io.millrace.sql.grammar.SqlParser.ColumnConstraintContext;
 import io.millrace.sql.grammar.SqlParser.ColumnDefinitionContext;
 import io.millrace.sql.grammar.SqlParser.CommitContext;
+import io.millrace.sql.grammar.SqlParser.CreateIndexContext;
 import io.millrace.sql.grammar.SqlParser.CreateMaterializedViewContext;
 import io.millrace.sql.grammar.SqlParser.CreateSinkContext;
 import io.millrace.sql.grammar.SqlParser.CreateSourceContext;
@@ -19,6 +18,7 @@ import io.millrace.sql.grammar.SqlParser.DeallocateContext;
 import io.millrace.sql.grammar.SqlParser.DeleteContext;
 import io.millrace.sql.grammar.SqlParser.DescribeContext;
 import io.millrace.sql.grammar.SqlParser.DropContext;
+import io.millrace.sql.grammar.SqlParser.DropIndexContext;
 import io.millrace.sql.grammar.SqlParser.ExplainContext;
 import io.millrace.sql.grammar.SqlParser.ExplainObjectContext;
 import io.millrace.sql.grammar.SqlParser.FlushContext;
@@ -65,6 +65,7 @@ final class StatementBuilder {
 
     private final QueryBuilder queries = new QueryBuilder();
     private final ExpressionBuilder expressions = queries.expressions();
+    private final ModificationBuilder modifications = new ModificationBuilder(queries);
 
     private StatementBuilder() {}
 
@@ -136,17 +137,14 @@ final class StatementBuilder {
                         c.qualifiedName().stream().map(StatementBuilder::name).toList(),
                         c.IF() != null,
                         c.CASCADE() != null);
-            case InsertContext c ->
-                new Statement.Insert(
-                        table(c.qualifiedName(), null),
-                        Tokens.names(c.nameList()),
-                        c.query() == null ? null : queries.build(c.query()));
-            case UpdateContext c ->
-                new Statement.Update(
-                        table(c.qualifiedName(), c.name()), assignments(c), expressions.optional(c.expression()));
-            case DeleteContext c ->
-                new Statement.Delete(table(c.qualifiedName(), c.name()), expressions.optional(c.expression()), false);
-            case TruncateContext c -> new Statement.Delete(table(c.qualifiedName(), null), null, true);
+            case CreateIndexContext c -> modifications.createIndex(c, table(c.qualifiedName(), null));
+            case DropIndexContext c ->
+                new Statement.DropIndex(
+                        c.qualifiedName().stream().map(StatementBuilder::name).toList(), c.IF() != null);
+            case InsertContext c -> modifications.insert(c, table(c.qualifiedName(), c.name()));
+            case UpdateContext c -> modifications.update(c, table(c.qualifiedName(), c.name()));
+            case DeleteContext c -> modifications.delete(c, table(c.qualifiedName(), c.name()));
+            case TruncateContext c -> new Statement.Delete(table(c.qualifiedName(), null), null, true, List.of());
             case FlushContext _ -> new Statement.Flush();
             case SubscribeContext c ->
                 new Statement.Subscribe(table(c.qualifiedName(), null), options(c.withOptions()));
@@ -273,18 +271,6 @@ final class StatementBuilder {
             return Tokens.string(context.string());
         }
         return context.label() != null ? Tokens.name(context.label()) : context.getText();
-    }
-
-    private Map<String, Expression> assignments(UpdateContext context) {
-        Map<String, Expression> assignments = new LinkedHashMap<>();
-        for (AssignmentContext assignment : context.assignment()) {
-            String column = Tokens.name(assignment.name());
-            if (assignments.put(column, expressions.build(assignment.expression())) != null) {
-                throw SqlState.SYNTAX_ERROR.error(
-                        "multiple assignments to same column \"" + column + "\"", Tokens.position(assignment));
-            }
-        }
-        return assignments;
     }
 
     private Statement.Elements elements(TableElementsContext context) {

@@ -69,9 +69,15 @@ statement
         | DROP TABLE target=qualifiedName (CASCADE | RESTRICT)?
         | SET '(' option (',' option)* ')' )                                                  # alterSource
     | DROP objectKind (IF EXISTS)? qualifiedName (',' qualifiedName)* (CASCADE | RESTRICT)?   # drop
-    | INSERT INTO qualifiedName nameList? (query | DEFAULT VALUES)                            # insert
-    | UPDATE qualifiedName (AS? name)? SET assignment (',' assignment)* (WHERE expression)?   # update
-    | DELETE FROM qualifiedName (AS? name)? (WHERE expression)?                               # delete
+    | CREATE UNIQUE? INDEX CONCURRENTLY? (ifNotExists? index=name)? ON qualifiedName (USING method=name)?
+        '(' sortItem (',' sortItem)* ')' (WHERE expression)?                                  # createIndex
+    | DROP INDEX CONCURRENTLY? (IF EXISTS)? qualifiedName (',' qualifiedName)*
+        (CASCADE | RESTRICT)?                                                                 # dropIndex
+    | INSERT INTO qualifiedName (AS name)? nameList? (query | DEFAULT VALUES)
+        onConflict? returning?                                                                # insert
+    | UPDATE qualifiedName (AS? name)? SET assignment (',' assignment)*
+        (WHERE expression)? returning?                                                        # update
+    | DELETE FROM qualifiedName (AS? name)? (WHERE expression)? returning?                    # delete
     | TRUNCATE TABLE? qualifiedName                                                           # truncate
     | FLUSH                                                                                   # flush
     | SUBSCRIBE TO? qualifiedName withOptions?                                                # subscribe
@@ -111,6 +117,13 @@ option : (qualifiedName | string) ('=' optionValue)? ;
 optionValue : string | ('-' | '+')? NUMBER | label ;
 
 assignment : name '=' expression ;
+
+onConflict
+    : ON CONFLICT (nameList | ON CONSTRAINT name)?
+        DO (NOTHING | UPDATE SET assignment (',' assignment)* (WHERE expression)?)
+    ;
+
+returning : RETURNING selectItem (',' selectItem)* ;
 
 transactionMode
     : ','? (ISOLATION LEVEL (READ (COMMITTED | UNCOMMITTED) | REPEATABLE READ | SERIALIZABLE) | READ (ONLY | WRITE))
@@ -292,11 +305,12 @@ unreserved
     | SERIALIZABLE | SESSION | SET | SETS | SHOW | SINK | SINKS | SOURCE | SOURCES | START | SUBSCRIBE | SUBSTRING
     | SYSTEM_TIME | TABLES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
     | UNCOMMITTED | UNKNOWN | UPDATE | VALUES | VARYING | VIEW | VIEWS | WATERMARK | WITHIN | WITHOUT | WORK
-    | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH
+    | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH | CONCURRENTLY | CONFLICT | DO | INDEX | NOTHING
     ;
 
 // Keywords
 
+CONCURRENTLY : 'CONCURRENTLY'; CONFLICT : 'CONFLICT'; DO : 'DO'; INDEX : 'INDEX'; NOTHING : 'NOTHING';
 ADD : 'ADD'; ALTER : 'ALTER'; REFRESH : 'REFRESH';
 ABORT : 'ABORT'; ALL : 'ALL'; AND : 'AND'; ANY : 'ANY'; APPEND : 'APPEND'; ARRAY : 'ARRAY'; AS : 'AS'; ASC : 'ASC';
 AT : 'AT'; BEGIN : 'BEGIN'; BETWEEN : 'BETWEEN'; BOTH : 'BOTH'; BY : 'BY'; CASCADE : 'CASCADE'; CASE : 'CASE';
