@@ -43,6 +43,33 @@ public interface Backend extends AutoCloseable {
 
     Result execute(Command command, Execution execution);
 
+    /** Starts a transaction block. Its changes of rows are visible to this backend alone until {@link #commit}. */
+    default void begin() {}
+
+    /** Ends the block, also if it throws. */
+    default void commit(Execution execution) {}
+
+    /** Ends the block, and discards its changes of rows. */
+    default void rollback() {}
+
+    /** Returns a mark of the block's changes so far. */
+    default int savepoint() {
+        return 0;
+    }
+
+    /** Discards the changes of rows since a mark, which stays valid. */
+    default void rollbackTo(int savepoint) {}
+
+    /** Returns what tells an object from earlier and later ones of its name; null if there is none. */
+    default String objectId(RelationName name) {
+        return null;
+    }
+
+    /** Whether the caller may see and end the sessions of other users. */
+    default boolean managesSessions() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql.exec;
 
+import io.millrace.sql.catalog.Memory;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.Values;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +25,7 @@ public final class MemoryPool {
     }
 
     /** A part of the pool, for one thread. Closing it returns what it and its children hold. */
-    public final class Account implements AutoCloseable {
+    public final class Account implements Memory {
 
         private final Account parent;
         private long held;
@@ -38,7 +39,7 @@ public final class MemoryPool {
             return new Account(this);
         }
 
-        /** @param bytes negative to release */
+        @Override
         public void reserve(long bytes) {
             for (Account account = this; account != null; account = account.parent) {
                 if (account.closed) {

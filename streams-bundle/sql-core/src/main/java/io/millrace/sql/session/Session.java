@@ -125,7 +125,11 @@ public final class Session implements AutoCloseable {
         if (statement instanceof Statement.Control control) {
             return Result.done(control(control));
         }
-        if (statement instanceof Statement.Change && status != Status.IDLE) {
+        if (statement instanceof Statement.Change
+                && !(statement instanceof Statement.Insert
+                        || statement instanceof Statement.Update
+                        || statement instanceof Statement.Delete)
+                && status != Status.IDLE) {
             throw SqlState.ACTIVE_SQL_TRANSACTION.error(
                     "a change cannot run inside a transaction block, because it could not be rolled back; turn on"
                             + " autocommit");
@@ -163,16 +167,23 @@ public final class Session implements AutoCloseable {
                 if (status == Status.IDLE) {
                     transactionTime = StatementRun.now();
                     settingsAtBegin = settings.changes();
+                    backend.begin();
                 }
                 status = Status.IN_TRANSACTION;
                 yield "BEGIN";
             }
             case Statement.EndTransaction end -> {
                 boolean commit = end.commit() && status != Status.FAILED;
-                if (!commit && status != Status.IDLE) {
-                    settings.restore(settingsAtBegin);
-                }
+                boolean open = status != Status.IDLE;
                 status = Status.IDLE;
+                if (open && commit) {
+                    try (StatementRun run = new StatementRun(this, Parameters.none(), new Cancellation())) {
+                        backend.commit(run);
+                    }
+                } else if (open) {
+                    settings.restore(settingsAtBegin);
+                    backend.rollback();
+                }
                 yield commit ? "COMMIT" : "ROLLBACK";
             }
             case Statement.SetTransaction _ -> "SET";
@@ -182,6 +193,9 @@ public final class Session implements AutoCloseable {
 
     @Override
     public void close() {
+        if (status != Status.IDLE) {
+            backend.rollback();
+        }
         memory.close();
         backend.close();
     }

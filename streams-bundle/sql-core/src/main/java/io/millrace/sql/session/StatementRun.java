@@ -7,6 +7,7 @@ import io.millrace.sql.bind.Parameters;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Memory;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.exec.MemoryPool;
@@ -54,6 +55,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     private final Map<RelationName, Optional<Relation>> relations = new HashMap<>();
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private SystemCatalog system;
+    boolean skipped;
 
     StatementRun(Session session, Parameters parameters, Cancellation cancellation) {
         this.session = session;
@@ -240,6 +242,22 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     @Override
     public void reserve(long bytes) {
         memory.reserve(bytes);
+    }
+
+    @Override
+    public Memory sessionAccount() {
+        return session.account();
+    }
+
+    @Override
+    public long lockTimeoutMillis() {
+        return 0;
+    }
+
+    @Override
+    public void skip(String notice) {
+        skipped = true;
+        notice(notice);
     }
 
     @Override
