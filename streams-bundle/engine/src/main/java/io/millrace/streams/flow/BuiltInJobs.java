@@ -27,4 +27,9 @@ public interface BuiltInJobs {
     default boolean allNodesSupportEpochs() {
         return true;
     }
+
+    /** False during a rolling upgrade from a release without SQL indexes, or views that can be replaced. */
+    default boolean allNodesSupportIndexes() {
+        return true;
+    }
 }

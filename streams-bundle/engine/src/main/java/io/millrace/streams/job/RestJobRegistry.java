@@ -30,6 +30,7 @@ final class RestJobRegistry implements BuiltInJobs {
     private static final byte MAIN_LEVEL = 1;
     private static final byte BUILT_IN_LEVEL = 2;
     private static final byte EPOCH_LEVEL = 3;
+    private static final byte INDEX_LEVEL = 4;
 
     private final Jobs jobs;
     private final JobFiles files;
@@ -126,8 +127,8 @@ final class RestJobRegistry implements BuiltInJobs {
             return;
         }
         int node = nodeId.getAsInt();
-        if (node >= 0 && supportLevel(node) < EPOCH_LEVEL) {
-            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {EPOCH_LEVEL});
+        if (node >= 0 && supportLevel(node) < INDEX_LEVEL) {
+            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {INDEX_LEVEL});
         }
         if (!files.areShared()) {
             Map<String, JobSpec> clusterJobs = clusterJobs();
@@ -185,12 +186,21 @@ final class RestJobRegistry implements BuiltInJobs {
     }
 
     @Override
-    public synchronized boolean allNodesSupportEpochs() {
+    public boolean allNodesSupportEpochs() {
+        return allNodesSupport(EPOCH_LEVEL);
+    }
+
+    @Override
+    public boolean allNodesSupportIndexes() {
+        return allNodesSupport(INDEX_LEVEL);
+    }
+
+    private synchronized boolean allNodesSupport(byte level) {
         return cluster == null
                 || !cluster.isShared()
                 || cluster.nodes().stream()
                         .map(ClusterNode::id)
-                        .allMatch(id -> id == nodeId.getAsInt() || supportLevel(id) >= EPOCH_LEVEL);
+                        .allMatch(id -> id == nodeId.getAsInt() || supportLevel(id) >= level);
     }
 
     @Override
