@@ -53,6 +53,7 @@ public sealed interface Statement {
 
     record CreateMaterializedView(
             RelationName name,
+            boolean orReplace,
             boolean ifNotExists,
             List<String> columns,
             Query query,
@@ -84,6 +85,11 @@ public sealed interface Statement {
             SET
         }
     }
+
+    record Rename(ObjectKind kind, RelationName name, boolean ifExists, RelationName newName) implements Change {}
+
+    /** @param paused false for RESUME */
+    record Pause(ObjectKind kind, RelationName name, boolean ifExists, boolean paused) implements Change {}
 
     record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Change {}
 

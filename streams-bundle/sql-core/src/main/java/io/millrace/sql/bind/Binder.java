@@ -86,6 +86,8 @@ public final class Binder {
                         s.options(),
                         s.text());
             case Statement.AlterSource s -> new Command.AlterSource(s);
+            case Statement.Rename s -> new Command.Rename(s.kind(), s.name(), s.ifExists(), newName(s.newName()));
+            case Statement.Pause s -> new Command.Pause(s.kind(), s.name(), s.ifExists(), s.paused());
             case Statement.Drop s -> new Command.Drop(s.kind(), s.names(), s.ifExists(), s.cascade());
             case Statement.CreateIndex _, Statement.DropIndex _ -> throw SqlException.unsupported("an index");
             case Statement.Insert s
@@ -146,6 +148,7 @@ public final class Binder {
         Plan plan = binding.step(view.query().position(), () -> Optimizer.streaming(query.plan()));
         return new Command.CreateMaterializedView(
                 newName(view.name()),
+                view.orReplace(),
                 view.ifNotExists(),
                 TableBinder.checked(query.columns()),
                 plan,

@@ -55,6 +55,7 @@ public sealed interface Command {
     /** @param plan optimized, and without the nodes and expressions that only one-time queries have */
     record CreateMaterializedView(
             RelationName name,
+            boolean orReplace,
             boolean ifNotExists,
             List<Column> columns,
             Plan plan,
@@ -83,6 +84,11 @@ public sealed interface Command {
     }
 
     record AlterSource(Statement.AlterSource statement) implements Command {}
+
+    record Rename(ObjectKind kind, RelationName name, boolean ifExists, RelationName newName) implements Command {}
+
+    /** @param paused false for RESUME */
+    record Pause(ObjectKind kind, RelationName name, boolean ifExists, boolean paused) implements Command {}
 
     record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Command {}
 

@@ -3,6 +3,7 @@ package io.millrace.sql.parse;
 import io.millrace.sql.ast.From;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.ast.Statement;
+import io.millrace.sql.grammar.SqlParser.AlterContext;
 import io.millrace.sql.grammar.SqlParser.AlterSourceContext;
 import io.millrace.sql.grammar.SqlParser.BeginContext;
 import io.millrace.sql.grammar.SqlParser.ColumnConstraintContext;
@@ -106,6 +107,7 @@ final class StatementBuilder {
             case CreateMaterializedViewContext c ->
                 new Statement.CreateMaterializedView(
                         name(c.qualifiedName()),
+                        c.REPLACE() != null,
                         c.ifNotExists() != null,
                         Tokens.names(c.nameList()),
                         queries.build(c.query()),
@@ -131,6 +133,7 @@ final class StatementBuilder {
                         c.target == null ? null : name(c.target),
                         c.CASCADE() != null,
                         options(c.option()));
+            case AlterContext c -> alter(c);
             case DropContext c ->
                 new Statement.Drop(
                         kind(c.objectKind()),
@@ -159,6 +162,16 @@ final class StatementBuilder {
             case ShowCreateContext c -> new Statement.ShowCreate(kind(c.objectKind()), name(c.qualifiedName()));
             default -> sessionStatement(context);
         };
+    }
+
+    private static Statement alter(AlterContext context) {
+        ObjectKind kind = kind(context.objectKind());
+        RelationName name = name(context.qualifiedName());
+        boolean ifExists = context.IF() != null;
+        return context.RENAME() != null
+                ? new Statement.Rename(
+                        kind, name, ifExists, new RelationName(name.schema(), Tokens.name(context.name())))
+                : new Statement.Pause(kind, name, ifExists, context.PAUSE() != null);
     }
 
     private Statement explain(ExplainContext context) {

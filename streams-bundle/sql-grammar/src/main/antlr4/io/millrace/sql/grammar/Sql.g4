@@ -60,7 +60,7 @@ statement
         FROM (TOPIC topic=string | url=string) withOptions?                                   # createSource
     | CREATE TABLE ifNotExists? qualifiedName tableElements (APPEND ONLY)? withOptions?       # createTable
     | CREATE (OR REPLACE)? VIEW qualifiedName nameList? AS query                              # createView
-    | CREATE MATERIALIZED VIEW ifNotExists? qualifiedName nameList? withOptions?
+    | CREATE (OR REPLACE)? MATERIALIZED VIEW ifNotExists? qualifiedName nameList? withOptions?
         AS query (EMIT ON WINDOW CLOSE)?                                                      # createMaterializedView
     | CREATE SINK ifNotExists? sink=qualifiedName FROM from=qualifiedName
         INTO (TOPIC topic=string | url=string (TABLE target=qualifiedName)?) withOptions?      # createSink
@@ -68,6 +68,7 @@ statement
         ( (ADD | REFRESH) TABLE target=qualifiedName
         | DROP TABLE target=qualifiedName (CASCADE | RESTRICT)?
         | SET '(' option (',' option)* ')' )                                                  # alterSource
+    | ALTER objectKind (IF EXISTS)? qualifiedName (RENAME TO name | PAUSE | RESUME)           # alter
     | DROP objectKind (IF EXISTS)? qualifiedName (',' qualifiedName)* (CASCADE | RESTRICT)?   # drop
     | CREATE UNIQUE? INDEX CONCURRENTLY? (ifNotExists? index=name)? ON qualifiedName (USING method=name)?
         '(' sortItem (',' sortItem)* ')' (WHERE expression)?                                  # createIndex
@@ -305,13 +306,13 @@ unreserved
     | SERIALIZABLE | SESSION | SET | SETS | SHOW | SINK | SINKS | SOURCE | SOURCES | START | SUBSCRIBE | SUBSTRING
     | SYSTEM_TIME | TABLES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
     | UNCOMMITTED | UNKNOWN | UPDATE | VALUES | VARYING | VIEW | VIEWS | WATERMARK | WITHIN | WITHOUT | WORK
-    | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH | CONCURRENTLY | CONFLICT | DO | INDEX | NOTHING
+    | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH | PAUSE | RENAME | RESUME | CONCURRENTLY | CONFLICT | DO | INDEX | NOTHING
     ;
 
 // Keywords
 
 CONCURRENTLY : 'CONCURRENTLY'; CONFLICT : 'CONFLICT'; DO : 'DO'; INDEX : 'INDEX'; NOTHING : 'NOTHING';
-ADD : 'ADD'; ALTER : 'ALTER'; REFRESH : 'REFRESH';
+ADD : 'ADD'; ALTER : 'ALTER'; REFRESH : 'REFRESH'; PAUSE : 'PAUSE'; RENAME : 'RENAME'; RESUME : 'RESUME';
 ABORT : 'ABORT'; ALL : 'ALL'; AND : 'AND'; ANY : 'ANY'; APPEND : 'APPEND'; ARRAY : 'ARRAY'; AS : 'AS'; ASC : 'ASC';
 AT : 'AT'; BEGIN : 'BEGIN'; BETWEEN : 'BETWEEN'; BOTH : 'BOTH'; BY : 'BY'; CASCADE : 'CASCADE'; CASE : 'CASE';
 CAST : 'CAST'; CHAR : 'CHAR'; CHARACTER : 'CHARACTER'; CHARACTERISTICS : 'CHARACTERISTICS'; CHECK : 'CHECK';
