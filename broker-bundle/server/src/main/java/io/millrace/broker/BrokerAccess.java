@@ -11,10 +11,15 @@ import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
+import io.millrace.broker.quota.ClientQuotas;
+import io.millrace.broker.quota.Limit;
+import io.millrace.broker.quota.QuotaType;
+import io.millrace.broker.quota.Quotas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -32,7 +37,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /**
  * Authenticates and authorizes callers of the node's other interfaces, such as REST, with the broker's users and ACLs.
  */
-record BrokerAccess(Security security, ClusterMetadata metadata) implements Access {
+record BrokerAccess(Security security, ClusterMetadata metadata, Quotas quotas) implements Access {
 
     private static final Pattern TOPICS = Pattern.compile("[A-Za-z0-9._-]{0,249}\\*?");
 
@@ -93,6 +98,22 @@ record BrokerAccess(Security security, ClusterMetadata metadata) implements Acce
         boolean allowed = acls != null && acls.grantsByName(anonymous.name(), host, operation, type, action.resource());
         Audit.log(anonymous, allowed, operation, type, action.resource(), request);
         return allowed;
+    }
+
+    @Override
+    public long charge(String principal, String clientId, Transfer transfer, long bytes) {
+        ClientQuotas inForce = quotas.inForce();
+        String prefix = KafkaPrincipal.USER_TYPE + ":";
+        if (inForce == null || !principal.startsWith(prefix)) {
+            return 0;
+        }
+        Limit limit = inForce.limit(
+                transfer == Transfer.PRODUCE ? QuotaType.PRODUCER_BYTE_RATE : QuotaType.CONSUMER_BYTE_RATE,
+                principal.substring(prefix.length()),
+                clientId);
+        return limit == null
+                ? 0
+                : quotas.meters().record(limit, (double) bytes, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     @Override

@@ -100,11 +100,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
     private final LogCleaner cleaner;
     private final MeterSource meters;
     private final Security security;
+    private final Quotas quotas;
     private final Deque<AutoCloseable> parts;
 
     private BrokerServer(ClusterMetadata metadata, LogStore store, List<Listener> listeners, Handlers handlers, Coordinators coordinators, Cluster cluster,
             LocalLogs localLogs, SharedCluster shared, InProcessMembers members, LogCleaner cleaner, MeterSource meters, Security security,
-            Deque<AutoCloseable> parts) {
+            Quotas quotas, Deque<AutoCloseable> parts) {
         this.metadata = metadata;
         this.store = store;
         this.listeners = listeners;
@@ -117,6 +118,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         this.cleaner = cleaner;
         this.meters = meters;
         this.security = security;
+        this.quotas = quotas;
         this.parts = parts;
     }
 
@@ -269,7 +271,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             MeterSource meters = new BrokerMeters(metadata, store, handlers, listeners, quotas, coordinators, () -> cluster.quorum().leader(),
                     cluster::uncleanElections, Optional.ofNullable(cleaner));
             return new BrokerServer(metadata, store, listeners, handlers, coordinators, cluster, new LocalPartitions(metadata, others, writers), shared, members,
-                    cleaner, meters, security, parts);
+                    cleaner, meters, security, quotas, parts);
         } catch (RuntimeException failed) {
             closeAll(parts);
             throw failed instanceof IllegalStateException ? failed : new IllegalStateException("the broker cannot start: " + failed.getMessage(), failed);
@@ -336,7 +338,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     /** For the node's other doors. */
     public Access access() {
-        return new BrokerAccess(security, metadata);
+        return new BrokerAccess(security, metadata, quotas);
     }
 
     @Override

@@ -81,6 +81,9 @@ public final class CdcSourceTask extends SourceTask {
     private void begin() {
         Map<String, String> partition = Map.of("server", properties.get("topic.prefix"));
         Position stored = new Position(context.offsetStorageReader().offset(partition));
+        if (owner != null) {
+            owner.reportRemaining();
+        }
         releaseOwner();
         owner = OwnedCapture.open(properties, !stored.none(), true);
         if (owner != null) {

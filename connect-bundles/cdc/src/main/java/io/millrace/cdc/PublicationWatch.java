@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,8 +25,9 @@ final class PublicationWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PublicationWatch.class);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private static final String MEMBERSHIPS = """
-        SELECT prrelid, r.oid, nspname, relname FROM pg_publication p JOIN pg_publication_rel r ON prpubid = p.oid
+    /** A table's number changes with its entry and with the publication's options, also if that is undone. */
+    private static final String VERSIONS = """
+        SELECT prrelid, r.oid::bigint + p.xmin::text::bigint, nspname, relname FROM pg_publication p JOIN pg_publication_rel r ON prpubid = p.oid
           JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE pubname = ?\
         """;
 
@@ -33,11 +35,13 @@ final class PublicationWatch {
 
     /** Runs until the latch is released. */
     static void run(RunningCapture running, Supplier<Preparation.Prepared> prepared, CountDownLatch stopping) {
-        Map<Long, Long> memberships = new HashMap<>();
+        Map<Long, Long> versions = new HashMap<>();
         try {
+            // What the task starts from. A snapshot may put off the first check for long.
+            Optional.ofNullable(prepared.get()).ifPresent(first -> recordVersions(running, first, versions));
             while (!stopping.await(INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
                 if (running.isStreaming()) {
-                    check(running, prepared.get(), memberships);
+                    check(running, prepared.get(), versions);
                 }
             }
         } catch (InterruptedException _) {
@@ -56,14 +60,24 @@ final class PublicationWatch {
         }
     }
 
-    private static void check(RunningCapture running, Preparation.Prepared prepared, Map<Long, Long> memberships) {
+    private static void recordVersions(
+            RunningCapture running, Preparation.Prepared prepared, Map<Long, Long> versions) {
+        try (Sql sql = CaptureConfig.connect(prepared.debezium())) {
+            checkVersions(sql, running, prepared.debezium().get("publication.name"), versions);
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("cannot read the publication; the first check will", e);
+        }
+    }
+
+    private static void check(RunningCapture running, Preparation.Prepared prepared, Map<Long, Long> versions) {
         Map<String, String> properties = prepared.debezium();
         String name = properties.get("publication.name");
         try (Sql sql = CaptureConfig.connect(properties)) {
             Publication publication = Publication.of(sql, name);
             if (publication.state().exists()) {
                 if (!prepared.published().isEmpty()) {
-                    checkDefinition(sql, running, publication.state(), properties, memberships);
+                    checkDefinition(sql, running, publication.state(), properties);
+                    checkVersions(sql, running, name, versions);
                 }
                 for (TableName table : prepared.published()) {
                     if (!publication.covered().contains(table)
@@ -89,14 +103,8 @@ final class PublicationWatch {
         }
     }
 
-    /** @param memberships by table, the id of its entry in the publication at the last check */
     private static void checkDefinition(
-            Sql sql,
-            RunningCapture running,
-            PostgresPublication publication,
-            Map<String, String> properties,
-            Map<Long, Long> memberships)
-            throws SQLException {
+            Sql sql, RunningCapture running, PostgresPublication publication, Map<String, String> properties) {
         if (!publication.allOperations()
                 && PublishedOperations.of(properties).clause().isEmpty()
                 && !Boolean.parseBoolean(properties.get(CaptureConfig.SKIPS_TRUNCATE))) {
@@ -105,14 +113,19 @@ final class PublicationWatch {
                             + publication.alter("SET (publish = 'insert, update, delete, truncate')")
                             + ", restart the connector and run millrace capture snapshot");
         }
+    }
+
+    /** @param versions by table, as of the last check */
+    private static void checkVersions(Sql sql, RunningCapture running, String publication, Map<Long, Long> versions)
+            throws SQLException {
         sql.each(
-                MEMBERSHIPS,
+                VERSIONS,
                 row -> {
-                    Long before = memberships.put(row.getLong(1), row.getLong(2));
+                    Long before = versions.put(row.getLong(1), row.getLong(2));
                     if (before != null && before != row.getLong(2)) {
                         running.requestOwnerSnapshot(new TableName(row.getString(3), row.getString(4)));
                     }
                 },
-                publication.name());
+                publication);
     }
 }

@@ -34,6 +34,10 @@ public final class OwnedCapture implements AutoCloseable {
     private static final Pattern FOLLOWED = Pattern.compile("the server logs no deletes|were logged as a statement");
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MARK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** After a call has waited for a lock, the task reads for this multiple of that time before it tries again. */
+    private static final int READING_PER_WAIT = 4;
+
+    private static final long MAX_POSTPONED_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final String POSITION = "lsn";
     private static final Struct END = new Struct(SchemaBuilder.struct()
                     .name("io.millrace.TransactionEnd")
@@ -61,6 +65,7 @@ public final class OwnedCapture implements AutoCloseable {
     private long markedNanos = System.nanoTime() - MARK_NANOS;
 
     private volatile long reportedNanos = System.nanoTime();
+    private volatile long postponedUntilNanos = System.nanoTime();
     private volatile boolean outdated;
 
     OwnedCapture(CaptureOwner.Session session, Map<String, String> config, boolean isPostgres) {
@@ -104,6 +109,21 @@ public final class OwnedCapture implements AutoCloseable {
             return call.get();
         } catch (RuntimeException e) {
             throw new RetriableException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns empty if the database's catalog is locked, or was a moment ago. Waiting could deadlock: a VACUUM FULL that
+     * wants the lock waits for the snapshot, which waits for this task to take its rows.
+     */
+    private <T> Optional<T> unlessLocked(Supplier<T> call) {
+        long start = System.nanoTime();
+        try {
+            return start - postponedUntilNanos < 0 ? Optional.empty() : Optional.of(call.get());
+        } catch (CaptureOwner.BusyException _) {
+            long now = System.nanoTime();
+            postponedUntilNanos = now + Math.min(READING_PER_WAIT * (now - start), MAX_POSTPONED_NANOS);
+            return Optional.empty();
         }
     }
 
@@ -183,7 +203,8 @@ public final class OwnedCapture implements AutoCloseable {
         // A mark is lost if it precedes the replication slot.
         if (!passed && now - markedNanos > MARK_NANOS) {
             markedNanos = now;
-            required = Math.min(required, retriable(session::mark));
+            required = Math.min(
+                    required, retriable(() -> unlessLocked(session::mark)).orElse(UNKNOWN));
             passed = lastEnd >= required;
             if (passed) {
                 boundaries.end(lastEnd);
@@ -261,17 +282,28 @@ public final class OwnedCapture implements AutoCloseable {
         CaptureOwner.Boundary boundary = boundaries.take();
         if (boundary != null || !newFields.isEmpty() || System.nanoTime() - reportedNanos > IDLE_NANOS) {
             reportedNanos = System.nanoTime();
-            List<Map.Entry<String, List<String>>> fields = List.copyOf(newFields);
-            if (session.committed(
-                    fields.stream()
-                            .collect(Collectors.groupingBy(
-                                    Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet()))),
-                    boundary)) {
-                outdated = true;
-            }
-            fields.forEach(_ -> newFields.remove());
+            // A postponed boundary is taken again, unless a later one replaces it.
+            outdated |= unlessLocked(() -> tell(boundary)).orElse(false);
         }
         return outdated;
+    }
+
+    /** Called before the task begins again, once it holds no locks, so that no request for a snapshot is lost. */
+    public synchronized void reportRemaining() {
+        if (!newFields.isEmpty()) {
+            retriable(() -> tell(null));
+        }
+    }
+
+    private boolean tell(CaptureOwner.Boundary boundary) {
+        List<Map.Entry<String, List<String>>> fields = List.copyOf(newFields);
+        boolean needsNewSession = session.committed(
+                fields.stream()
+                        .collect(Collectors.groupingBy(
+                                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet()))),
+                boundary);
+        fields.forEach(_ -> newFields.remove());
+        return needsNewSession;
     }
 
     @Override

@@ -26,6 +26,12 @@ public interface Access {
         }
     }
 
+    /** Which byte-rate quota applies. */
+    enum Transfer {
+        PRODUCE,
+        FETCH
+    }
+
     /** Whether the node is secured, so that clients must authenticate. An unsecured node allows everything. */
     boolean isClosed();
 
@@ -53,6 +59,15 @@ public interface Access {
      * @param request   the request that needs the permission
      */
     boolean allows(String principal, String host, Wish action, String request);
+
+    /**
+     * Counts bytes against a user's quota, together with those of the user's Kafka clients. Does not block.
+     *
+     * @return for how many milliseconds the client must pause; 0 if it is within its quota or has none
+     */
+    default long charge(String principal, String clientId, Transfer transfer, long bytes) {
+        return 0;
+    }
 
     /** Whether the principal's permissions depend on its address, because an ACL that applies to it names a host. */
     default boolean dependsOnHost(String principal) {

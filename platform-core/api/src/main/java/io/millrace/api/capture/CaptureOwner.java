@@ -37,7 +37,22 @@ public interface CaptureOwner {
      */
     record Boundary(long position, Map<String, Long> ends) {}
 
-    /** One run of a task. Any method may throw if the database or the broker does not answer. */
+    /**
+     * A call has waited too long for a lock in the database, and can be repeated later. The task must go on reading,
+     * because whoever wants that lock may be waiting for the task's own transaction.
+     */
+    final class BusyException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public BusyException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    /**
+     * One run of a task. Any method may throw if the database or the broker does not answer, and
+     * {@link BusyException} if the database's catalog is locked.
+     */
     interface Session extends AutoCloseable {
 
         /** Returns the settings that override the connector's. */

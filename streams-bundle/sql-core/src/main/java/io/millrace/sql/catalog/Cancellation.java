@@ -3,12 +3,21 @@ package io.millrace.sql.catalog;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /** The signal that a statement must stop. Thread-safe. */
 public final class Cancellation {
 
+    private static final long CONDITION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final List<Runnable> listeners = new ArrayList<>();
     private volatile String reason;
+    /** Null until there is one, so that other statements never read the clock. */
+    private volatile Map<Object, Runnable> conditions;
+
+    private volatile long checkedAt;
 
     public void cancel() {
         cancel("canceling statement due to user request");
@@ -36,6 +45,23 @@ public final class Cancellation {
         if (reason != null) {
             throw SqlState.QUERY_CANCELED.error(reason);
         }
+        if (conditions != null && System.nanoTime() - checkedAt > CONDITION_NANOS) {
+            conditions.values().forEach(Runnable::run);
+            checkedAt = System.nanoTime();
+        }
+    }
+
+    /**
+     * Makes {@link #check} repeat a test about once a second, which ends the statement by throwing.
+     *
+     * @param key of several conditions with equal keys, only the first is kept
+     */
+    public synchronized void require(Object key, Runnable condition) {
+        if (conditions == null) {
+            checkedAt = System.nanoTime();
+            conditions = new ConcurrentHashMap<>();
+        }
+        conditions.putIfAbsent(key, condition);
     }
 
     /** Runs the listener on the cancelling thread, or at once if that has happened. It must not block. */

@@ -101,6 +101,8 @@ final class SourceSession implements CaptureOwner.Session {
         keyless.stream()
                 .filter(topic -> snapshots.contains(topic) && floors.get(topic) > 0)
                 .forEach(topic -> truncate(topic, tables.get(topic)));
+        // From here on, the connector's other sessions hold locks while they wait for this one.
+        server.limitLockWaits();
         long history = Long.parseLong(config.getOrDefault(SourceCompactor.HISTORY, "-1"));
         if (history >= 0) {
             Thread.ofVirtual()
@@ -262,8 +264,17 @@ final class SourceSession implements CaptureOwner.Session {
                 "{} has a new snapshot of table {}",
                 source.describe(),
                 table.layout().name());
-        server.mark();
+        hurry();
         return floors.get(topic);
+    }
+
+    /** Makes the connector commit at once. An idle one would take a second. */
+    private void hurry() {
+        try {
+            server.mark();
+        } catch (CaptureOwner.BusyException e) {
+            LOG.debug("{} commits with its next heartbeat", source.describe(), e);
+        }
     }
 
     /** Runs an action while the connector writes nothing. Returns empty instead if the table has changed. */
@@ -271,8 +282,7 @@ final class SourceSession implements CaptureOwner.Session {
         FutureTask<Optional<T>> task = new FutureTask<>(
                 () -> resources.tables.find(topic).filter(table::equals).map(_ -> action.get()));
         work.add(task);
-        // An idle connector would take a second.
-        server.mark();
+        hurry();
         while (!task.isDone()) {
             if (!pause(Duration.ofMillis(5))) {
                 synchronized (this) {

@@ -12,6 +12,7 @@ import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.Values;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ final class Subscription implements Cursor {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Resources resources;
-    private final Permissions permissions;
     private final String topic;
     private final Optional<String> topicId;
     private final boolean withSnapshot;
@@ -61,7 +61,6 @@ final class Subscription implements Cursor {
             Command.Subscribe command,
             Execution execution) {
         this.resources = resources;
-        this.permissions = permissions;
         this.topic = scan.target.format().topic();
         this.topicId = resources.topics.id(topic);
         Options options = Options.of(command.options(), "snapshot", "progress");
@@ -85,8 +84,14 @@ final class Subscription implements Cursor {
         Object[] change = new Object[row.length + 1];
         change[0] = weight > 0 ? "+" : "-";
         System.arraycopy(row, 0, change, 1, row.length);
-        changes.add(change);
+        enqueue(change);
         changed = true;
+    }
+
+    /** One record can cause many changes, as a TRUNCATE does. */
+    private void enqueue(Object[] change) {
+        scan.account.hold(Values.size(change));
+        changes.add(change);
     }
 
     @Override
@@ -123,7 +128,7 @@ final class Subscription implements Cursor {
                                 .isIntact(scan.target.format(), part.number(), ends.get(part.number())))) {
             Object[] progress = new Object[scan.target.columns().size() + 1];
             progress[0] = "=";
-            changes.add(progress);
+            enqueue(progress);
             changed = false;
         }
     }
@@ -144,7 +149,8 @@ final class Subscription implements Cursor {
         if (parts != null) {
             check();
         }
-        return changes.poll();
+        scan.account.hold(-Values.size(changes.element()));
+        return changes.remove();
     }
 
     private boolean isLater(List<Long> next) {
@@ -191,7 +197,6 @@ final class Subscription implements Cursor {
         cancellation.check();
         if (System.nanoTime() - checkedAt > CHECK_NANOS) {
             checkedAt = System.nanoTime();
-            permissions.require(Permissions.Action.READ, topic);
             if (!resources.topics.id(topic).equals(topicId) || resources.topics.partitions(topic) != parts.size()) {
                 throw SqlState.UNDEFINED_TABLE.error("topic \"" + topic + "\" was deleted or has new partitions");
             }

@@ -37,6 +37,7 @@ final class TopicScan implements Cursor {
     record Target(RelationName name, TopicFormat format, List<Column> columns, ReadSnapshot.Pin pin) {}
 
     final Target target;
+    final ScanAccount account;
 
     private final Resources resources;
     private final RegistryJson registry;
@@ -64,6 +65,8 @@ final class TopicScan implements Cursor {
         this.execution = execution;
         this.cancellation = execution.cancellation();
         this.context = new Context(new State(resources.space(), null));
+        this.account = new ScanAccount(permissions, execution, context.state());
+        permissions.keepRequiringRead(format.topic(), cancellation);
         this.registry = permissions.registry();
         this.isDatabaseTable = format.envelope() == TopicFormat.Envelope.DEBEZIUM
                 && resources
@@ -104,9 +107,10 @@ final class TopicScan implements Cursor {
                         appended = row;
                         changes.accept(row, weight);
                     });
+            PartitionReader reader = new PartitionReader(log, start).accountedTo(account.addPartition());
             parts.add(new Part(
                     partition,
-                    table == null ? new PartitionReader(log, start) : new PartitionReader(log, start).withoutGaps(),
+                    table == null ? reader : reader.withoutGaps(),
                     source,
                     Math.min(end - 1, range.max(RecordField.OFFSET)) + 1));
         }
@@ -178,10 +182,16 @@ final class TopicScan implements Cursor {
     boolean read(Part part, long end) {
         return LogBackend.reporting(() -> {
             Record record = part.reader.next(end, cancellation);
-            if (record != null && !range.excludes(record)) {
+            if (record == null) {
+                part.reader.release();
+                account.settle();
+                return false;
+            }
+            if (!range.excludes(record)) {
                 part.source.read(record);
             }
-            return record != null;
+            account.read(record.sizeInBytes());
+            return true;
         });
     }
 
@@ -208,5 +218,6 @@ final class TopicScan implements Cursor {
     @Override
     public void close() {
         context.state().close();
+        account.close();
     }
 }

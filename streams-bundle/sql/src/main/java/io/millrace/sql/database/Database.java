@@ -1,5 +1,6 @@
 package io.millrace.sql.database;
 
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.database.mysql.MysqlAddress;
 import io.millrace.database.sql.DatabaseUrl;
 import io.millrace.database.sql.Engine;
@@ -7,6 +8,7 @@ import io.millrace.database.sql.Sql;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -104,6 +106,7 @@ public record Database(String jdbcUrl, String user, String password) {
     static final class Link implements AutoCloseable {
         private final Database database;
         private Sql sql;
+        private boolean limitsLockWaits;
         private boolean closed;
 
         Link(Database database) {
@@ -112,15 +115,48 @@ public record Database(String jdbcUrl, String user, String password) {
 
         synchronized <T> T use(Work<T> work) {
             try {
-                sql = sql == null ? database.connect() : sql;
+                if (sql == null) {
+                    sql = database.connect();
+                    if (limitsLockWaits) {
+                        setLockTimeout(sql);
+                    }
+                }
                 return work.run(sql);
             } catch (SQLException e) {
-                disconnect();
-                throw database.failure(e);
+                // A new connection would wait for the same lock, and no lock timeout applies to that.
+                if (!limitsLockWaits || !Sql.isLockTimeout(e) || !tryToRollBack()) {
+                    disconnect();
+                }
+                SqlException failure = database.failure(e);
+                throw limitsLockWaits && (Sql.isLockTimeout(e) || e.getCause() instanceof SocketTimeoutException)
+                        ? new CaptureOwner.BusyException(failure.getMessage(), e)
+                        : failure;
             } finally {
                 if (closed) {
                     disconnect();
                 }
+            }
+        }
+
+        /** See {@link SourceServer#limitLockWaits}. */
+        synchronized void limitLockWaits() {
+            use(this::setLockTimeout);
+            limitsLockWaits = true;
+        }
+
+        private Void setLockTimeout(Sql open) throws SQLException {
+            open.execute(database.isMysql() ? "SET lock_wait_timeout = 1" : "SET lock_timeout = '250ms'");
+            return null;
+        }
+
+        private boolean tryToRollBack() {
+            try {
+                if (sql != null) {
+                    sql.execute("ROLLBACK");
+                }
+                return true;
+            } catch (SQLException _) {
+                return false;
             }
         }
 

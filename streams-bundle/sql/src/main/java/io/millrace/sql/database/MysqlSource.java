@@ -150,6 +150,11 @@ final class MysqlSource implements SourceServer {
     }
 
     @Override
+    public void limitLockWaits() {
+        link.limitLockWaits();
+    }
+
+    @Override
     public void close() {
         link.close();
     }

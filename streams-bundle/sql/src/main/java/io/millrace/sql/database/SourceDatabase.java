@@ -107,6 +107,11 @@ public final class SourceDatabase implements SourceServer {
     }
 
     @Override
+    public void limitLockWaits() {
+        link.limitLockWaits();
+    }
+
+    @Override
     public void close() {
         link.close();
     }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Reads the committed records of one partition in order. For one thread. */
@@ -25,6 +26,8 @@ public final class PartitionReader {
     private long position;
     private long sliceEnd;
     private boolean failsOnLoss;
+    private LongConsumer memory = _ -> {};
+    private int sliceBytes;
 
     public PartitionReader(LogReader log, long from) {
         this.log = log;
@@ -36,6 +39,21 @@ public final class PartitionReader {
     public PartitionReader withoutGaps() {
         failsOnLoss = true;
         return this;
+    }
+
+    /** Reports each change in the heap that the reader holds. The receiver may throw to refuse more. */
+    public PartitionReader accountedTo(LongConsumer memory) {
+        this.memory = memory;
+        return this;
+    }
+
+    /** Frees the records that were read ahead. A later call reads them again. */
+    public void release() {
+        records = Collections.emptyIterator();
+        head = null;
+        sliceEnd = position;
+        memory.accept(-sliceBytes);
+        sliceBytes = 0;
     }
 
     public LogReader log() {
@@ -60,6 +78,7 @@ public final class PartitionReader {
             }
             if (head == null) {
                 position = Math.max(position, sliceEnd);
+                release();
                 cancellation.check();
                 if (position < end && await(WAIT)) {
                     read();
@@ -74,6 +93,9 @@ public final class PartitionReader {
                     return record;
                 }
             }
+        }
+        if (position >= sliceEnd) {
+            release();
         }
         return null;
     }
@@ -106,6 +128,9 @@ public final class PartitionReader {
     private void read() {
         try {
             LogSlice slice = log.read(position, SLICE_BYTES, LogReader.Isolation.READ_COMMITTED);
+            int bytes = slice.batches().remaining();
+            memory.accept(bytes);
+            sliceBytes = bytes;
             records = new CommittedRecords(slice);
             sliceEnd = slice.nextOffset();
         } catch (OffsetOutOfRangeException e) {

@@ -4,6 +4,7 @@ import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Identity;
 import io.millrace.api.schema.SchemaRegistry;
+import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.format.RegistryJson;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
@@ -11,11 +12,16 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The ACLs of one caller. Thread-safe.
+ * The ACLs and quotas of one caller. Thread-safe.
  *
  * @param identity null on a node that is not secured
  */
 public record Permissions(Node node, Identity identity) {
+
+    /** For quotas. The clients that SQL itself runs have another. */
+    private static final String CLIENT_ID = "sql";
+
+    private static final long PAUSE_MILLIS = 100;
 
     public enum Action {
         DESCRIBE,
@@ -45,6 +51,27 @@ public record Permissions(Node node, Identity identity) {
         if (!allows(action, topic)) {
             throw denied(action.name().charAt(0) + action.name().substring(1).toLowerCase(Locale.ROOT) + " on topic "
                     + topic);
+        }
+    }
+
+    /** Ends a running statement once the caller may no longer read the topic. */
+    public void keepRequiringRead(String topic, Cancellation cancellation) {
+        if (identity != null) {
+            cancellation.require(topic, () -> require(Action.READ, topic));
+        }
+    }
+
+    /**
+     * Counts bytes against the caller's quota, and waits while it is exceeded. Call it without a lock. A cancellation
+     * ends the wait without an error, because a write may be committed already.
+     */
+    public void throttle(Access.Transfer transfer, long bytes, Cancellation cancellation) {
+        String principal = identity == null ? "User:ANONYMOUS" : identity.principal();
+        long millis = node.find(Access.class)
+                .map(access -> access.charge(principal, CLIENT_ID, transfer, bytes))
+                .orElse(0L);
+        for (; millis > 0 && !cancellation.isCancelled(); millis -= PAUSE_MILLIS) {
+            Node.pause(Math.min(millis, PAUSE_MILLIS));
         }
     }
 

@@ -17,6 +17,9 @@ public interface SourceServer extends AutoCloseable {
     /** Returns a position in the log after all earlier commits, which the connector will reach without further writes. */
     long mark();
 
+    /** From now on, a call that finds the catalog locked soon throws {@code CaptureOwner.BusyException}. */
+    void limitLockWaits();
+
     /** Returns the topic of a table that was never renamed. */
     String topic(String prefix, RelationName table);
 
