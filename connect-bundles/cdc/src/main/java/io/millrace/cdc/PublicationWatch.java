@@ -76,7 +76,7 @@ final class PublicationWatch {
             Publication publication = Publication.of(sql, name);
             if (publication.state().exists()) {
                 if (!prepared.published().isEmpty()) {
-                    checkDefinition(sql, running, publication.state(), properties);
+                    checkDefinition(running, publication.state(), properties);
                     checkVersions(sql, running, name, versions);
                 }
                 for (TableName table : prepared.published()) {
@@ -104,7 +104,7 @@ final class PublicationWatch {
     }
 
     private static void checkDefinition(
-            Sql sql, RunningCapture running, PostgresPublication publication, Map<String, String> properties) {
+            RunningCapture running, PostgresPublication publication, Map<String, String> properties) {
         if (!publication.allOperations()
                 && PublishedOperations.of(properties).clause().isEmpty()
                 && !Boolean.parseBoolean(properties.get(CaptureConfig.SKIPS_TRUNCATE))) {
