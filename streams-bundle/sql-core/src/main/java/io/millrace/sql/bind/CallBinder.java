@@ -81,10 +81,27 @@ final class CallBinder {
                     binding.constant(argument instanceof Literal ? Expr.TRUE : argument, "the fraction of " + name));
             arguments = Exprs.concat(arguments, Exprs.map(order, SortKey::expr));
         }
+        Expr clock = arguments.isEmpty() && !call.hasClauses() ? clock() : null;
+        if (clock != null) {
+            return clock;
+        }
         FunctionResolver.Resolved resolved = binding.functions.resolve(name, arguments);
         return switch (resolved.routine().category()) {
             case AGGREGATE, WINDOW -> aggregate(resolved, order);
             case SCALAR, SET -> function(resolved);
+        };
+    }
+
+    /** Returns what a function of the current time stands for, which in a materialized view is its clock; or null. */
+    private Expr clock() {
+        if (binding.mode != Binding.Mode.STREAMING) {
+            return name.equals("proctime") ? binding.functions.call("now", List.of()) : null;
+        }
+        return switch (name) {
+            case "now", "current_timestamp", "transaction_timestamp", "statement_timestamp", "proctime" -> Expr.NOW;
+            case "localtimestamp" -> binding.typing.cast(Expr.NOW, SqlType.TIMESTAMP);
+            case "current_date" -> binding.typing.cast(Expr.NOW, SqlType.DATE);
+            default -> null;
         };
     }
 

@@ -12,6 +12,7 @@ import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Binds one join whose left side is already bound. */
 final class JoinBinder {
@@ -65,11 +66,14 @@ final class JoinBinder {
     }
 
     private Plan temporal(FromBinder.Bound left, Plan right, Expr condition, Expression asOf) {
+        Expr time = queries.clause(left.scope(), "FOR SYSTEM_TIME AS OF").bind(asOf);
         if (binding.mode == Binding.Mode.ONE_TIME) {
-            throw SqlException.unsupported("FOR SYSTEM_TIME AS OF outside a materialized view")
+            if (time instanceof Call call && Set.of("now", "current_timestamp").contains(call.name())) {
+                return new Plan.Join(kind, left.plan(), right, condition);
+            }
+            throw SqlException.unsupported("FOR SYSTEM_TIME AS OF a column outside a materialized view")
                     .at(asOf.position());
         }
-        Expr time = queries.clause(left.scope(), "FOR SYSTEM_TIME AS OF").bind(asOf);
         if (!time.type().is(Kind.TIMESTAMP) && !time.type().is(Kind.TIMESTAMPTZ)) {
             throw SqlState.DATATYPE_MISMATCH.error(
                     "FOR SYSTEM_TIME AS OF needs a timestamp of the left side", asOf.position());

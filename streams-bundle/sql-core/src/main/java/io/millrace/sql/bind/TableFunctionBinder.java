@@ -105,15 +105,17 @@ final class TableFunctionBinder {
     private FromBinder.Bound timeWindow() {
         Plan.WindowKind kind = Plan.WindowKind.valueOf(Identifiers.upperCase(name));
         int required = kind == Plan.WindowKind.HOP ? 4 : 3;
-        boolean fits = arguments.size() >= required
-                && (kind == Plan.WindowKind.SESSION || arguments.size() <= required + 1)
+        String zone = kind != Plan.WindowKind.SESSION && arguments.size() > required ? zone(arguments.getLast()) : null;
+        int count = arguments.size() - (zone == null ? 0 : 1);
+        boolean fits = count >= required
+                && (kind == Plan.WindowKind.SESSION || count <= required + 1)
                 && !function.ordinality();
         if (!fits
                 || !(arguments.getFirst() instanceof Expression.Name table)
                 || table.parts().size() > 2) {
             throw SqlState.UNDEFINED_FUNCTION.error(
-                    "expected tumble(table, column, size [, offset]), hop(table, column, slide, size [, offset]) or"
-                            + " session(table, column, gap [, key ...])");
+                    "expected tumble(table, column, size [, offset] [, zone]), hop(table, column, slide, size [, offset]"
+                            + " [, zone]) or session(table, column, gap [, key ...])");
         }
         FromBinder from = new FromBinder(queries);
         FromBinder.Bound input = from.bind(new From.Table(
@@ -135,7 +137,12 @@ final class TableFunctionBinder {
             throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
                     "a row would be in more than 10000 windows; use a longer slide");
         }
-        List<Expression> rest = arguments.subList(required, arguments.size());
+        if (zone != null && (!time.type().is(Kind.TIMESTAMPTZ) || size % DateTimes.DAY + slide % DateTimes.DAY != 0)) {
+            throw SqlState.INVALID_PARAMETER_VALUE.error(
+                    "windows in a time zone need a timestamptz column and whole days; shift others with an offset",
+                    arguments.getLast().position());
+        }
+        List<Expression> rest = arguments.subList(required, count);
         long offset =
                 kind == Plan.WindowKind.SESSION || rest.isEmpty() ? 0 : micros(binder, rest.getFirst(), Long.MIN_VALUE);
         Plan plan = new Plan.TimeWindow(
@@ -145,7 +152,8 @@ final class TableFunctionBinder {
                 size,
                 slide,
                 offset,
-                kind == Plan.WindowKind.SESSION ? Exprs.map(rest, binder::key) : List.of());
+                kind == Plan.WindowKind.SESSION ? Exprs.map(rest, binder::key) : List.of(),
+                zone);
         Scope.Range range = input.scope().ranges().getFirst();
         List<Scope.Field> bounds = Scope.fields(
                 List.of("window_start", "window_end"),
@@ -154,6 +162,13 @@ final class TableFunctionBinder {
                 plan,
                 new Scope.Range(range.schema(), range.name(), Exprs.concat(range.fields(), bounds), List.of(), false),
                 function.alias());
+    }
+
+    /** Returns the time zone that the argument names; null if it may be an offset, which has a digit. */
+    private static String zone(Expression argument) {
+        return argument instanceof Expression.Constant(String text, int _) && text.matches("[^0-9]+|[A-Za-z]+/.+")
+                ? DateTimes.zone(text).getId()
+                : null;
     }
 
     /** Evaluates a constant interval of fixed length. */

@@ -1,6 +1,7 @@
 package io.millrace.sql.exec;
 
 import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.function.LocalWindows;
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
@@ -33,6 +34,13 @@ final class TimeWindows {
     private static List<Object[]> fixed(Plan.TimeWindow window, Object[] row) {
         long time = time(window, row);
         List<Object[]> rows = new ArrayList<>();
+        if (window.zone() != null) {
+            Long[] bounds = LocalWindows.bounds(window, time);
+            for (int i = 0; i < bounds.length; i += 2) {
+                rows.add(Operator.concat(row, new Object[] {bounds[i], bounds[i + 1]}));
+            }
+            return rows.reversed();
+        }
         for (long start = time - Math.floorMod(time - window.offset(), window.slide());
                 start + window.size() > time;
                 start -= window.slide()) {

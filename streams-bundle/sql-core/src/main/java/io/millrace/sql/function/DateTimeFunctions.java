@@ -20,6 +20,9 @@ final class DateTimeFunctions {
     static void declare(Routines routines) {
         dates(routines);
         intervals(routines);
+        routines.strict("proctime() timestamptz", _ -> {
+            throw SqlException.unsupported("now() as a constant of a materialized view");
+        });
         timestamps(routines, "timestamp", ") ");
         timestamps(routines, "timestamptz", ",zone) ");
         for (Kind kind : List.of(Kind.DATE, Kind.TIME, Kind.TIMESTAMP, Kind.TIMESTAMPTZ, Kind.INTERVAL)) {

@@ -86,7 +86,8 @@ final class ColumnPruner {
                         window.size(),
                         window.slide(),
                         window.offset(),
-                        window.partition())
+                        window.partition(),
+                        window.zone())
                 : pruned;
     }
 
@@ -112,7 +113,7 @@ final class ColumnPruner {
         };
         overBoth.forEach(expr -> needed.or(Exprs.columns(expr)));
         // The right side of a temporal join keeps its event time, which no expression reads.
-        if (node instanceof Plan.TemporalJoin) {
+        if (node instanceof Plan.TemporalJoin join && !join.asOf().equals(Expr.NOW)) {
             needed.set(width, total);
         }
         BitSet rightNeeded = needed.get(width, total);
@@ -134,7 +135,7 @@ final class ColumnPruner {
                         left,
                         right,
                         Exprs.map(join.leftKeys(), both),
-                        join.rightKeys(),
+                        Exprs.map(join.rightKeys(), renumber(rightNeeded)),
                         both.apply(join.residual()),
                         both.apply(join.asOf()));
             case Plan.Lateral join ->

@@ -60,9 +60,11 @@ final class FilterPushdown {
             when JoinOrder.canReorder(join) -> new JoinOrder(this, join, take(rest, _ -> true)).plan(startWithFiltered);
             case Plan.Join join -> join(join, rest);
             case Plan.TemporalJoin join -> {
+                // The left side must stay append-only.
+                Predicate<Expr> movable = below(join.left().width()).and(condition -> !Exprs.readsClock(condition));
                 Plan.Join keyed = withKeys(
                         Plan.JoinKind.INNER,
-                        push(join.left(), take(rest, below(join.left().width()))),
+                        push(join.left(), take(rest, movable)),
                         push(join.right()),
                         Exprs.conjuncts(join.residual()));
                 yield new Plan.TemporalJoin(

@@ -11,6 +11,9 @@ public sealed interface Expr {
     Expr TRUE = new Literal(true, SqlType.BOOL);
     Expr FALSE = new Literal(false, SqlType.BOOL);
 
+    /** The clock of a materialized view. Its planner replaces this call. */
+    Expr NOW = new Call("proctime()", SqlType.TIMESTAMPTZ);
+
     /** Takes any number of conditions, like {@link #OR}. */
     String AND = "and";
 

@@ -175,6 +175,10 @@ public final class Exprs {
         return columns;
     }
 
+    public static boolean readsClock(Expr expr) {
+        return contains(expr, Expr.NOW::equals);
+    }
+
     public static boolean hasOuter(Expr expr) {
         return contains(expr, Expr.Outer.class::isInstance);
     }

@@ -134,7 +134,7 @@ public sealed interface Plan {
      * Joins each left row with the version of the right input that was current at a time.
      *
      * @param outer whether it is a left join
-     * @param asOf  a timestamp over the left row
+     * @param asOf  a timestamp over the left row, or {@link Expr#NOW} for the time at which that is processed
      */
     record TemporalJoin(
             boolean outer, Plan left, Plan right, List<Expr> leftKeys, List<Expr> rightKeys, Expr residual, Expr asOf)
@@ -213,8 +213,17 @@ public sealed interface Plan {
      * @param size      for SESSION, the gap
      * @param slide     for TUMBLE, equal to the size
      * @param partition for SESSION, the keys that have sessions of their own
+     * @param zone      null, or the time zone on whose calendar the lengths and the offset count
      */
-    record TimeWindow(Plan input, WindowKind kind, int time, long size, long slide, long offset, List<Expr> partition)
+    record TimeWindow(
+            Plan input,
+            WindowKind kind,
+            int time,
+            long size,
+            long slide,
+            long offset,
+            List<Expr> partition,
+            String zone)
             implements Unary {
         @Override
         public List<SqlType> types() {

@@ -94,7 +94,8 @@ public final class PlanText {
             case Plan.Expand node -> "Expand " + list(node.functions(), names);
             case Plan.TimeWindow node ->
                 "Time window " + lower(node.kind()) + " of " + new Interval(0, 0, node.size()) + " on "
-                        + name(node.time(), names) + by(node.partition(), names);
+                        + name(node.time(), names) + (node.zone() == null ? "" : " in " + node.zone())
+                        + by(node.partition(), names);
             case Plan.Sort node -> "Sort" + order(node.order(), names);
             case Plan.Limit node ->
                 "Limit " + text(node.count(), names)

@@ -88,7 +88,8 @@ public final class Plans {
                         node.size(),
                         node.slide(),
                         node.offset(),
-                        Exprs.map(node.partition(), exprs));
+                        Exprs.map(node.partition(), exprs),
+                        node.zone());
             case Plan.Sort node -> new Plan.Sort(inputs.apply(node.input()), SortKey.map(node.order(), exprs));
             case Plan.Limit node ->
                 new Plan.Limit(inputs.apply(node.input()), exprs.apply(node.offset()), exprs.apply(node.count()));

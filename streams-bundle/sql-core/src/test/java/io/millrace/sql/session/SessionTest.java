@@ -88,7 +88,7 @@ class SessionTest {
         assertThat(error("select 1; select '€', nothing").position()).isEqualTo(23);
         assertThat(error("select 1 from from").position()).isEqualTo(15);
         assertThat(error("alter table t add c int")).hasMessage("ALTER is not supported");
-        assertThat(error("create materialized view v as select 1 a, now() b"))
+        assertThat(error("create materialized view v as select 1 a, random() b"))
                 .satisfies(e -> assertThat(e.position()).isEqualTo(43))
                 .hasMessageContaining("materialized view");
     }

@@ -3,6 +3,7 @@ package io.millrace.sql.dataflow;
 import io.millrace.sql.catalog.TableDefinition;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.function.LocalWindows;
 import io.millrace.sql.operator.Spelling;
 import io.millrace.sql.operator.TimeBound;
 import io.millrace.sql.plan.Expr;
@@ -92,7 +93,10 @@ public final class DataflowPlanner {
 
     private Changes plan(Plan plan) {
         if (Plans.expressions(plan).stream()
-                .anyMatch(expr -> Exprs.hasSubquery(expr) || Exprs.hasOuter(expr) || Exprs.isVolatile(expr))) {
+                .anyMatch(expr -> Exprs.hasSubquery(expr)
+                        || Exprs.hasOuter(expr)
+                        || Exprs.isVolatile(expr)
+                        || Exprs.readsClock(expr))) {
             throw SqlException.unsupported("this subquery or volatile function in a materialized view");
         }
         Plans.expressions(plan).forEach(ConstantArguments::check);
@@ -299,7 +303,8 @@ public final class DataflowPlanner {
         Changes.Time time = times.get(node.time());
         if (time != null) {
             // A window is open until the watermark reaches its end.
-            times.put(width, new Changes.Time(time.lag() + node.size() - 1, true, time.sources()));
+            long longest = node.size() + (node.zone() == null ? 0 : LocalWindows.MAX_EXCESS);
+            times.put(width, new Changes.Time(time.lag() + longest - 1, true, time.sources()));
             times.put(width + 1, new Changes.Time(time.lag() - 1, true, time.sources()));
         }
         List<Integer> key = input.key() == null || node.kind() == Plan.WindowKind.TUMBLE

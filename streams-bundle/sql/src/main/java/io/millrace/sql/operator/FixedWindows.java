@@ -1,5 +1,6 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.function.LocalWindows;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.SqlException;
@@ -29,7 +30,9 @@ final class FixedWindows implements Receiver {
         }
         try {
             long last = DateTimes.finite(time) - Math.floorMod(time - node.offset(), node.slide());
-            if (!hasWindowsOf(time, last)) {
+            if (node.zone() != null) {
+                bounds = LocalWindows.bounds(node, time);
+            } else if (!hasWindowsOf(time, last)) {
                 bounds = bounds(time, last);
             }
         } catch (SqlException e) {
