@@ -7,6 +7,8 @@ import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.function.SessionInfo;
 import io.millrace.sql.optimize.Optimizer;
+import io.millrace.sql.parse.QualifiedText;
+import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
@@ -27,11 +29,13 @@ public final class Binder {
     private final Lookup catalog;
     private final SessionInfo session;
     private final Parameters parameters;
+    private final ObjectNames names;
 
     public Binder(Lookup catalog, SessionInfo session, Parameters parameters) {
         this.catalog = catalog;
         this.session = session;
         this.parameters = parameters;
+        this.names = new ObjectNames(session);
     }
 
     private Binding binding(Binding.Mode mode) {
@@ -58,7 +62,7 @@ public final class Binder {
         return switch (statement) {
             case Statement.CreateSource s ->
                 new Command.CreateSource(
-                        newName(s.name()),
+                        s.url() != null ? names.toCreateAsSchema(s.name()) : names.toCreate(s.name()),
                         s.ifNotExists(),
                         new TableBinder(binding(Binding.Mode.PLAIN_VIEW)).bind(s.elements()),
                         s.url(),
@@ -67,7 +71,7 @@ public final class Binder {
                         s.text());
             case Statement.CreateTable s ->
                 new Command.CreateTable(
-                        newName(s.name()),
+                        names.toCreate(s.name()),
                         s.ifNotExists(),
                         new TableBinder(binding(Binding.Mode.PLAIN_VIEW)).bind(s.elements()),
                         s.appendOnly(),
@@ -77,7 +81,7 @@ public final class Binder {
             case Statement.CreateMaterializedView s -> materializedView(s);
             case Statement.CreateSink s ->
                 new Command.CreateSink(
-                        newName(s.name()),
+                        names.toCreate(s.name()),
                         s.ifNotExists(),
                         storedRelation(s.from()),
                         s.url(),
@@ -86,9 +90,18 @@ public final class Binder {
                         s.options(),
                         s.text());
             case Statement.AlterSource s -> new Command.AlterSource(s);
-            case Statement.Rename s -> new Command.Rename(s.kind(), s.name(), s.ifExists(), newName(s.newName()));
-            case Statement.Pause s -> new Command.Pause(s.kind(), s.name(), s.ifExists(), s.paused());
-            case Statement.Drop s -> new Command.Drop(s.kind(), s.names(), s.ifExists(), s.cascade());
+            case Statement.Rename s -> {
+                RelationName name = names.existing(s.name());
+                yield new Command.Rename(
+                        s.kind(),
+                        name,
+                        s.ifExists(),
+                        names.toCreate(
+                                new RelationName(name.schema(), s.newName().name())));
+            }
+            case Statement.Pause s -> new Command.Pause(s.kind(), names.existing(s.name()), s.ifExists(), s.paused());
+            case Statement.Drop s ->
+                new Command.Drop(s.kind(), Exprs.map(s.names(), names::existing), s.ifExists(), s.cascade());
             case Statement.CreateIndex _, Statement.DropIndex _ -> throw SqlException.unsupported("an index");
             case Statement.Insert s
             when s.onConflict() != null || !s.returning().isEmpty() -> throw SqlException.unsupported("this clause");
@@ -100,8 +113,8 @@ public final class Binder {
             case Statement.Flush _ -> new Command.Flush();
             case Statement.Subscribe s -> new Command.Subscribe(storedRelation(s.relation()), s.options());
             case Statement.ShowObjects s -> new Command.ShowObjects(s.kind());
-            case Statement.ShowCreate s -> new Command.ShowCreate(s.kind(), s.name());
-            case Statement.ExplainObject s -> new Command.ExplainObject(s.kind(), s.name());
+            case Statement.ShowCreate s -> new Command.ShowCreate(s.kind(), names.existing(s.name()));
+            case Statement.ExplainObject s -> new Command.ExplainObject(s.kind(), names.existing(s.name()));
             case Statement.Explain(Statement.CreateMaterializedView view) ->
                 new Command.Explain(materializedView(view));
             default -> throw new IllegalArgumentException("not a command: " + statement.getClass());
@@ -116,46 +129,37 @@ public final class Binder {
         return relation;
     }
 
-    /** An unqualified name that starts with pg_ could be hidden by a system catalog. */
-    private static RelationName newName(RelationName name) {
-        if (name.isSystem() || name.name().startsWith("pg_") || name.name().equals("information_schema")) {
-            throw SqlState.RESERVED_NAME.error("the name \"" + name + "\" is reserved for system catalogs");
-        }
-        return name;
-    }
-
     private Command view(Statement.CreateView view) {
         Binding binding = binding(Binding.Mode.PLAIN_VIEW);
         List<Column> columns = TableBinder.checked(new QueryBinder(binding)
                 .bind(view.query())
                 .rename(view.columns())
                 .columns());
-        if (binding.dependencies.contains(view.name())) {
-            throw SqlState.INVALID_OBJECT_DEFINITION.error("view \"" + view.name() + "\" would read itself");
+        RelationName name = names.toCreate(view.name());
+        if (binding.dependencies.contains(name)) {
+            throw SqlState.INVALID_OBJECT_DEFINITION.error("view \"" + name + "\" would read itself");
         }
+        QualifiedText text = QualifiedText.of(view.text(), name, view.query().position(), binding.impliedSchemas);
         return new Command.CreateView(
-                newName(view.name()),
-                view.orReplace(),
-                columns,
-                view.queryText(),
-                List.copyOf(binding.dependencies),
-                view.text());
+                name, view.orReplace(), columns, text.query(), List.copyOf(binding.dependencies), text.statement());
     }
 
     private Command.CreateMaterializedView materializedView(Statement.CreateMaterializedView view) {
         Binding binding = binding(Binding.Mode.STREAMING);
         BoundQuery query = new QueryBinder(binding).bind(view.query()).rename(view.columns());
         Plan plan = binding.step(view.query().position(), () -> Optimizer.streaming(query.plan()));
+        RelationName name = names.toCreate(view.name());
+        QualifiedText text = QualifiedText.of(view.text(), name, view.query().position(), binding.impliedSchemas);
         return new Command.CreateMaterializedView(
-                newName(view.name()),
+                name,
                 view.orReplace(),
                 view.ifNotExists(),
                 TableBinder.checked(query.columns()),
                 plan,
                 view.emitOnWindowClose(),
                 view.options(),
-                view.queryText(),
+                text.query(),
                 List.copyOf(binding.dependencies),
-                view.text());
+                text.statement());
     }
 }

@@ -11,12 +11,15 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.plan.Plans;
 import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -44,6 +47,9 @@ final class Binding {
     final FunctionResolver functions = new FunctionResolver(this);
     final Set<RelationName> dependencies = new LinkedHashSet<>();
 
+    /** By the position of a name, the schema that the default search path would not have supplied. */
+    final Map<Integer, String> impliedSchemas = new HashMap<>();
+
     /** The plain views that are being bound, the innermost first. */
     final Deque<RelationName> views = new ArrayDeque<>();
 
@@ -60,11 +66,9 @@ final class Binding {
     }
 
     Relation relation(From.Table table) {
-        List<String> schemas =
-                table.schema() != null ? List.of(table.schema()) : List.of("pg_catalog", RelationName.DEFAULT_SCHEMA);
-        Relation relation = schemas.stream()
-                .flatMap(schema -> catalog.find(new RelationName(schema, table.name()), views.peek()).stream())
-                .findFirst()
+        Relation relation = (table.schema() != null
+                        ? catalog.find(new RelationName(table.schema(), table.name()), views.peek())
+                        : search(table))
                 .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(
                         "relation \"" + (table.schema() == null ? "" : table.schema() + ".") + table.name()
                                 + "\" does not exist",
@@ -75,6 +79,32 @@ final class Binding {
             dependencies.add(relation.name());
         }
         return relation;
+    }
+
+    /** A name that the user may not describe is passed over, because its error does not mean that it exists. */
+    private Optional<Relation> search(From.Table table) {
+        SearchPath path = views.isEmpty() ? session.searchPath() : SearchPath.DEFAULT;
+        SqlException denied = null;
+        for (RelationName name : path.candidates(table.name()).toList()) {
+            try {
+                Optional<Relation> found = catalog.find(name, views.peek());
+                if (found.isPresent()) {
+                    if (views.isEmpty() && !SearchPath.DEFAULT.searched().contains(name.schema())) {
+                        impliedSchemas.put(table.position(), name.schema());
+                    }
+                    return found;
+                }
+            } catch (SqlException e) {
+                if (e.state() != SqlState.INSUFFICIENT_PRIVILEGE) {
+                    throw e;
+                }
+                denied = denied == null ? e : denied;
+            }
+        }
+        if (denied != null) {
+            throw denied;
+        }
+        return Optional.empty();
     }
 
     void requireOneTime(String feature) {

@@ -137,8 +137,12 @@ final class ExpressionBinder {
                     ? SqlException.unsupported("a subscript on jsonb, in place of ->,")
                     : SqlState.DATATYPE_MISMATCH.error("cannot subscript type " + Typing.name(container.type()));
         }
-        List<Expr> arguments = Exprs.concat(
-                List.of(container), Exprs.map(indexes, index -> bindAs(index, SqlType.INT4, "an array subscript")));
+        List<Expr> arguments = Exprs.concat(List.of(container), Exprs.map(indexes, index -> {
+            Expr bound = bindAs(index, SqlType.INT4, "an array subscript");
+            return container.type().isVector()
+                    ? binding.functions.call("+", List.of(bound, new Literal(1L, SqlType.INT4)))
+                    : bound;
+        }));
         return binding.functions.call(indexes.size() == 1 ? "array_element" : "array_slice", arguments);
     }
 

@@ -44,7 +44,8 @@ final class FunctionResolver {
 
     Resolved resolve(String name, List<Expr> arguments) {
         List<SqlType> types = Exprs.map(arguments, argument -> argument.type().unconstrained());
-        Routine routine = choose(name, types);
+        boolean onPath = name.startsWith("current_schema") && binding.mode != Binding.Mode.STREAMING;
+        Routine routine = choose(onPath ? "session_" + name : name, types);
         SqlType element = elementType(routine, types);
         List<Expr> converted = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {

@@ -27,6 +27,16 @@ public interface Backend extends AutoCloseable {
     /** Called before the scans of a plan, so that they can read one snapshot. */
     default void beginScans(Set<RelationName> scanned, Execution execution) {}
 
+    /** Whether there is a source, table, view or sink with this name that the caller may describe. */
+    default boolean hasObject(RelationName name) {
+        return find(name).isPresent();
+    }
+
+    /** @param privilege as PostgreSQL names it, such as {@code SELECT} */
+    default boolean hasPrivilege(RelationName relation, String privilege) {
+        return true;
+    }
+
     /** Returns the relations that the caller may describe. */
     List<Relation> relations();
 

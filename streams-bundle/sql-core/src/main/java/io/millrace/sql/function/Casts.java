@@ -39,7 +39,7 @@ public final class Casts {
             return Context.IMPLICIT;
         }
         if (from.array() && to.array()) {
-            return context(from.element(), to.element());
+            return to.isVector() ? Context.NEVER : context(from.element(), to.element());
         }
         if (to.is(Kind.CHAR)) {
             return from.isString() ? Context.ASSIGNMENT : Context.NEVER;

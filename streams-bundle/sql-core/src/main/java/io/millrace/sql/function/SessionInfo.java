@@ -1,8 +1,9 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.NamedOid;
-import io.millrace.sql.type.SqlType.Kind;
+import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SearchPath;
 import java.time.ZoneId;
+import java.util.List;
 
 /** What functions can learn about the session. Views cannot use such functions. */
 public interface SessionInfo {
@@ -25,11 +26,16 @@ public interface SessionInfo {
     /** Returns null if there is no such setting. */
     String setting(String name);
 
-    /** Returns the regclass, regtype or regnamespace with this name. */
-    NamedOid lookUp(Kind kind, String name);
+    SearchPath searchPath();
 
-    NamedOid lookUp(Kind kind, long oid);
+    /** The schemas on the search path that exist. A schema exists while the user may describe a relation in it. */
+    List<String> currentSchemas();
 
-    /** Returns the text that defines a view, index, constraint or default with this object id; null if there is none. */
-    String definition(long oid);
+    /** Whether there is a source, table, view or sink with this name that the user may describe. */
+    boolean hasObject(RelationName name);
+
+    /** @param value null for the default */
+    void set(String name, String value, boolean untilTransactionEnds);
+
+    CatalogInfo catalog();
 }

@@ -55,6 +55,13 @@ public final class Parser {
                         .build(parser.singleExpression().expression()));
     }
 
+    /** Hands the parse tree of one statement to a function. */
+    static <T> T inspect(String statement, Function<SqlParser.StatementContext, T> function) {
+        return parse(
+                tokens(lexer(statement)),
+                parser -> function.apply(parser.singleStatement().statement()));
+    }
+
     private static SqlLexer lexer(String text) {
         SqlLexer lexer = new SqlLexer(CharStreams.fromString(text));
         lexer.removeErrorListeners();

@@ -78,10 +78,11 @@ final class StatementBuilder {
         return switch (context) {
             case QueryStatementContext c -> new Statement.Select(queries.build(c.query()));
             case ExplainContext c -> explain(c);
-            case ExplainObjectContext c -> new Statement.ExplainObject(kind(c.objectKind()), name(c.qualifiedName()));
+            case ExplainObjectContext c ->
+                new Statement.ExplainObject(kind(c.objectKind()), written(c.qualifiedName()));
             case CreateSourceContext c ->
                 new Statement.CreateSource(
-                        name(c.qualifiedName()),
+                        written(c.qualifiedName()),
                         c.ifNotExists() != null,
                         elements(c.tableElements()),
                         Tokens.string(c.url),
@@ -90,7 +91,7 @@ final class StatementBuilder {
                         masked(c, c.url, c.withOptions()));
             case CreateTableContext c ->
                 new Statement.CreateTable(
-                        name(c.qualifiedName()),
+                        written(c.qualifiedName()),
                         c.ifNotExists() != null,
                         elements(c.tableElements()),
                         c.APPEND() != null,
@@ -98,7 +99,7 @@ final class StatementBuilder {
                         Tokens.source(c));
             case CreateViewContext c ->
                 new Statement.CreateView(
-                        name(c.qualifiedName()),
+                        written(c.qualifiedName()),
                         c.REPLACE() != null,
                         Tokens.names(c.nameList()),
                         queries.build(c.query()),
@@ -106,7 +107,7 @@ final class StatementBuilder {
                         Tokens.source(c));
             case CreateMaterializedViewContext c ->
                 new Statement.CreateMaterializedView(
-                        name(c.qualifiedName()),
+                        written(c.qualifiedName()),
                         c.REPLACE() != null,
                         c.ifNotExists() != null,
                         Tokens.names(c.nameList()),
@@ -117,7 +118,7 @@ final class StatementBuilder {
                         Tokens.source(c));
             case CreateSinkContext c ->
                 new Statement.CreateSink(
-                        name(c.sink),
+                        written(c.sink),
                         c.ifNotExists() != null,
                         table(c.from, null),
                         Tokens.string(c.url),
@@ -137,7 +138,9 @@ final class StatementBuilder {
             case DropContext c ->
                 new Statement.Drop(
                         kind(c.objectKind()),
-                        c.qualifiedName().stream().map(StatementBuilder::name).toList(),
+                        c.qualifiedName().stream()
+                                .map(StatementBuilder::written)
+                                .toList(),
                         c.IF() != null,
                         c.CASCADE() != null);
             case CreateIndexContext c -> modifications.createIndex(c, table(c.qualifiedName(), null));
@@ -159,14 +162,14 @@ final class StatementBuilder {
                                 : ObjectKind.valueOf(
                                         Identifiers.upperCase(c.getStop().getText())
                                                 .replaceAll("S$", "")));
-            case ShowCreateContext c -> new Statement.ShowCreate(kind(c.objectKind()), name(c.qualifiedName()));
+            case ShowCreateContext c -> new Statement.ShowCreate(kind(c.objectKind()), written(c.qualifiedName()));
             default -> sessionStatement(context);
         };
     }
 
     private static Statement alter(AlterContext context) {
         ObjectKind kind = kind(context.objectKind());
-        RelationName name = name(context.qualifiedName());
+        RelationName name = written(context.qualifiedName());
         boolean ifExists = context.IF() != null;
         return context.RENAME() != null
                 ? new Statement.Rename(
@@ -205,7 +208,7 @@ final class StatementBuilder {
                         c.DEFAULT() != null
                                 ? null
                                 : c.optionValue().stream()
-                                        .map(StatementBuilder::value)
+                                        .map(value -> listItem(setting(false, c.qualifiedName()), value(value)))
                                         .collect(Collectors.joining(", ")),
                         "SET");
             case ResetContext c ->
@@ -218,6 +221,10 @@ final class StatementBuilder {
             case BeginContext _ -> new Statement.Begin();
             default -> new Statement.EndTransaction(context instanceof CommitContext);
         };
+    }
+
+    private static String listItem(String setting, String value) {
+        return setting.equalsIgnoreCase("search_path") ? Identifiers.quote(value) : value;
     }
 
     private static String setting(boolean timeZone, QualifiedNameContext name) {
@@ -243,8 +250,14 @@ final class StatementBuilder {
     }
 
     private static RelationName name(QualifiedNameContext context) {
+        RelationName name = written(context);
+        return name.schema() == null ? RelationName.of(name.name()) : name;
+    }
+
+    /** Leaves the schema null if there is none, for the binder to take it from the search path. */
+    private static RelationName written(QualifiedNameContext context) {
         From.Table table = table(context, null);
-        return new RelationName(table.schema() == null ? RelationName.DEFAULT_SCHEMA : table.schema(), table.name());
+        return new RelationName(table.schema(), table.name());
     }
 
     private static From.Table table(QualifiedNameContext name, NameContext alias) {

@@ -2,6 +2,7 @@ package io.millrace.sql.session;
 
 import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextFormat;
@@ -42,7 +43,7 @@ public final class Settings {
                     new Setting("lc_ctype", "C", "", false),
                     new Setting("max_identifier_length", "249", "", false),
                     new Setting("max_index_keys", "32", "", false),
-                    new Setting("search_path", "public", "(\"?\\$user\"?,\\s*|pg_catalog,\\s*)*public", false),
+                    new Setting("search_path", "public", null, false),
                     new Setting("server_encoding", "UTF8", "", true),
                     new Setting("server_version", "15.0 (Millrace)", "", true),
                     new Setting("server_version_num", "150000", "", false),
@@ -94,6 +95,9 @@ public final class Settings {
         }
         if (setting.name.matches("default_transaction_read_only|skip_bad_rows|consistent_reads")) {
             text = (Boolean) TextFormat.parse(SqlType.BOOL, text, zone) ? "on" : "off";
+        }
+        if (setting.name.equals(SearchPath.SETTING)) {
+            SearchPath.parse(text, "");
         }
         // Here alone, a bare number counts hours east of Greenwich.
         if (setting.name.equals("TimeZone")) {

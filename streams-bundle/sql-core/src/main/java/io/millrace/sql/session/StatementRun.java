@@ -21,13 +21,12 @@ import io.millrace.sql.system.SystemCatalog;
 import io.millrace.sql.system.SystemRelations;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.DateTimes;
-import io.millrace.sql.type.NamedOid;
 import io.millrace.sql.type.RelationName;
+import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
-import io.millrace.sql.type.SqlType.Kind;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collections;
@@ -79,10 +78,10 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
         return name.isSystem() ? SystemRelations.find(name) : relations.computeIfAbsent(name, session.backend::find);
     }
 
-    private SystemCatalog system() {
+    @Override
+    public SystemCatalog catalog() {
         if (system == null) {
-            system = new SystemCatalog(
-                    session.backend.relations(), session.database, session.user, session.settings.all());
+            system = new SystemCatalog(session.backend, this, session.settings.all());
         }
         return system;
     }
@@ -233,7 +232,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
         return QueryRun.start(
                 plan,
                 (scan, bounds) -> scan.relation().isSystem() && !scan.relation().equals(SystemRelations.BAD_ROWS.name())
-                        ? system().scan(scan)
+                        ? catalog().scan(scan)
                         : session.backend.scan(find(scan.relation()).orElseThrow(), scan.columns(), bounds, this),
                 cancellation,
                 memory);
@@ -313,18 +312,29 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     }
 
     @Override
-    public NamedOid lookUp(Kind kind, String name) {
-        return system().lookUp(kind, name);
+    public SearchPath searchPath() {
+        return SearchPath.parse(setting(SearchPath.SETTING), user());
     }
 
     @Override
-    public NamedOid lookUp(Kind kind, long oid) {
-        return system().lookUp(kind, oid);
+    public List<String> currentSchemas() {
+        return searchPath().schemas().stream()
+                .filter(schema ->
+                        schema.equals(RelationName.DEFAULT_SCHEMA) || catalog().hasSchema(schema))
+                .toList();
     }
 
     @Override
-    public String definition(long oid) {
-        return system().definition(oid);
+    public boolean hasObject(RelationName name) {
+        return session.backend.hasObject(name);
+    }
+
+    @Override
+    public void set(String name, String value, boolean untilTransactionEnds) {
+        if (untilTransactionEnds) {
+            throw SqlException.unsupported("a setting for one transaction");
+        }
+        session.settings.set(name, value);
     }
 
     /** How EXPLAIN shows the argument of a function that depends on the session. */

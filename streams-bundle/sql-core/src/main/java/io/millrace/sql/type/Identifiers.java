@@ -33,6 +33,10 @@ public final class Identifiers {
                 : '"' + name.replace("\"", "\"\"") + '"';
     }
 
+    public static List<String> keywords() {
+        return KEYWORDS.stream().sorted().toList();
+    }
+
     public static String quoteLiteral(String text) {
         return (text.contains("\\") ? "E'" : "'") + text.replace("\\", "\\\\").replace("'", "''") + "'";
     }

@@ -60,6 +60,9 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
         REGCLASS("regclass", 2205, 2210, 4, 'N'),
         REGTYPE("regtype", 2206, 2211, 4, 'N'),
         REGNAMESPACE("regnamespace", 4089, 4090, 4, 'N'),
+        /** {@code List}: an array that starts at index 0, like oidvector. Only the system catalogs have them. */
+        INT2VECTOR("int2vector", 22, 0, -1, 'A'),
+        OIDVECTOR("oidvector", 30, 0, -1, 'A'),
         /** {@code List}: an array element and its index, which only {@code _pg_expandarray} returns. */
         RECORD("record", 2249, 2287, -1, 'P'),
         /** A string constant, NULL or parameter whose context has not given it a type yet. */
@@ -105,6 +108,10 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
     public static final SqlType JSONB = of(Kind.JSONB);
     public static final SqlType OID = of(Kind.OID);
     public static final SqlType UNKNOWN = of(Kind.UNKNOWN);
+
+    public SqlType {
+        array |= kind.category == 'A';
+    }
 
     public SqlType(Kind kind, boolean array, int precision, int scale) {
         this(kind, array, precision, scale, List.of());
@@ -174,7 +181,11 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
     }
 
     public SqlType element() {
-        return new SqlType(kind, false, precision, scale);
+        return isVector() ? (kind == Kind.OIDVECTOR ? OID : INT2) : new SqlType(kind, false, precision, scale);
+    }
+
+    public boolean isVector() {
+        return kind.category == 'A';
     }
 
     /** Returns this type without its precision, scale and labels. */
@@ -213,7 +224,12 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
     }
 
     public int oid() {
-        return array ? kind.arrayOid : kind.oid;
+        return array && !isVector() ? kind.arrayOid : kind.oid;
+    }
+
+    /** Returns 0 if there are no arrays of this type. */
+    public int arrayOid() {
+        return array ? 0 : kind.arrayOid;
     }
 
     /** The size in bytes; negative if it varies. */
@@ -256,7 +272,7 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
         String name = zone < 0
                 ? kind.sqlName + limits()
                 : kind.sqlName.substring(0, zone) + limits() + kind.sqlName.substring(zone);
-        return array ? name + "[]" : name;
+        return array && !isVector() ? name + "[]" : name;
     }
 
     /** Returns the name in stored plans and function signatures, such as {@code varchar(20)[]}. It is valid SQL, except for an enum. */
@@ -268,7 +284,7 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
                     .map(label -> "=" + URLEncoder.encode(label, StandardCharsets.UTF_8))
                     .collect(Collectors.joining(",", "text(-1,0,", ")"));
         }
-        return kind.typeName() + limits() + (array ? "[]" : "");
+        return kind.typeName() + limits() + (array && !isVector() ? "[]" : "");
     }
 
     private String limits() {

@@ -29,6 +29,9 @@ public final class TextFormat {
      * @throws SqlException if the text is not valid for the type
      */
     public static Object parse(SqlType type, String text, ZoneId zone) {
+        if (type.isVector()) {
+            return parse(type.element().arrayOf(), "{" + text.strip().replaceAll("\\s+", ",") + "}", zone);
+        }
         if (type.array()) {
             return ArrayText.parse(text, element -> parse(type.element(), element, zone));
         }
@@ -48,13 +51,16 @@ public final class TextFormat {
             case INTERVAL -> IntervalText.parse(text);
             case JSON -> JsonReader.validate(text);
             case JSONB -> Jsonb.parse(text);
-            case REGCLASS, REGTYPE, REGNAMESPACE, RECORD ->
+            case REGCLASS, REGTYPE, REGNAMESPACE, INT2VECTOR, OIDVECTOR, RECORD ->
                 throw SqlException.unsupported("input of type " + type.sqlName());
         };
     }
 
     /** @param zone the zone in which a timestamptz is shown */
     public static String format(SqlType type, Object value, ZoneId zone) {
+        if (type.isVector()) {
+            return ((List<?>) value).stream().map(String::valueOf).collect(Collectors.joining(" "));
+        }
         if (type.array()) {
             return ArrayText.format((List<?>) value, element -> format(type.element(), element, zone));
         }

@@ -33,7 +33,7 @@ final class BinaryFormat {
 
     static byte[] encode(SqlType type, Object value) {
         if (type.array()) {
-            return encodeArray(type.element(), (List<?>) value);
+            return encodeArray(type.element(), (List<?>) value, type.isVector() ? 0 : 1);
         }
         ByteBuffer out = ByteBuffer.allocate(Math.max(0, type.size()));
         return switch (type.kind()) {
@@ -66,6 +66,7 @@ final class BinaryFormat {
                         .array();
             case REGCLASS, REGTYPE, REGNAMESPACE ->
                 out.putInt((int) ((NamedOid) value).oid()).array();
+            case INT2VECTOR, OIDVECTOR -> throw new IllegalStateException("a vector is an array");
             case RECORD -> throw SqlException.unsupported("a record in binary format");
         };
     }
@@ -97,7 +98,7 @@ final class BinaryFormat {
         return out.array();
     }
 
-    private static byte[] encodeArray(SqlType type, List<?> elements) {
+    private static byte[] encodeArray(SqlType type, List<?> elements, int firstIndex) {
         List<byte[]> values = elements.stream()
                 .map(element -> element == null ? null : encode(type, element))
                 .toList();
@@ -109,7 +110,7 @@ final class BinaryFormat {
                 .putInt(values.contains(null) ? 1 : 0)
                 .putInt(type.oid());
         if (!values.isEmpty()) {
-            out.putInt(values.size()).putInt(1);
+            out.putInt(values.size()).putInt(firstIndex);
         }
         for (byte[] value : values) {
             out.putInt(value == null ? -1 : value.length).put(value == null ? new byte[0] : value);

@@ -66,6 +66,16 @@ final class LogBackend implements Backend {
     }
 
     @Override
+    public boolean hasObject(RelationName name) {
+        return reporting(() -> relations.hasObject(name));
+    }
+
+    @Override
+    public boolean hasPrivilege(RelationName relation, String privilege) {
+        return reporting(() -> relations.hasPrivilege(relation, privilege));
+    }
+
+    @Override
     public List<Relation> relations() {
         return reporting(relations::declared);
     }

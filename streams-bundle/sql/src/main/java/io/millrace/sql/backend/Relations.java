@@ -6,6 +6,7 @@ import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.format.ColumnInference;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.PartitionReader;
@@ -121,6 +122,32 @@ final class Relations {
             next = record.offset() + 1;
         }
         return next;
+    }
+
+    boolean hasObject(RelationName name) {
+        Catalog catalog = resources.catalog.read();
+        String topic = catalog.member(name).map(Relations::resource).orElse(Topics.of(name));
+        return catalog.owner(name).isPresent() && permissions.allows(Permissions.Action.DESCRIBE, topic);
+    }
+
+    /** A plain view has no rights of its own: reading it takes those of the relations that it reads. */
+    boolean hasPrivilege(RelationName name, String privilege) {
+        Catalog catalog = resources.catalog.read();
+        CatalogEntry.Member member = catalog.member(name).orElse(null);
+        if (privilege.equals("CREATE") || member == null) {
+            return permissions.allows(
+                    privilege.equals("CREATE") ? Permissions.Action.CREATE : Permissions.Action.READ, Topics.of(name));
+        }
+        if (privilege.equals("SELECT")) {
+            return member.format() != null
+                    ? permissions.allows(Permissions.Action.READ, resource(member))
+                    : permissions.allows(Permissions.Action.DESCRIBE, resource(member))
+                            && catalog.owner(name).orElseThrow().dependencies().stream()
+                                    .allMatch(input -> hasPrivilege(input, privilege));
+        }
+        return member.relation().kind() == Relation.Kind.TABLE
+                && permissions.allows(Permissions.Action.WRITE, resource(member))
+                && (privilege.equals("INSERT") || (!member.format().isAppendOnly() && hasPrivilege(name, "SELECT")));
     }
 
     List<Relation> declared() {
