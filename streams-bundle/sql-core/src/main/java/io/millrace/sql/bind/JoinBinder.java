@@ -96,7 +96,6 @@ final class JoinBinder {
             return Plans.filter(
                     new Plan.Expand(left, functions, expand.ordinality(), outer), Exprs.conjuncts(condition));
         }
-        binding.requireOneTime("this lateral join");
         return new Plan.Lateral(outer, left, right, arguments, condition);
     }
 

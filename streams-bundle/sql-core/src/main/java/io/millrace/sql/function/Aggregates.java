@@ -1,6 +1,7 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.plan.AggregateCall;
+import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ final class Aggregates {
                 "jsonb_object_agg(any,any,zone) jsonb",
                 "percentile_cont(float8,float8) float8",
                 "percentile_disc(float8,element) element",
+                "any_value(element) element",
                 "mode(element) element"));
         for (String type : List.of("int2", "int4", "int8", "numeric", "float4", "float8")) {
             String result = "(" + type + ") " + (type.startsWith("float") ? "float8" : "numeric");
@@ -54,6 +56,13 @@ final class Aggregates {
             declarations.add("max(" + type + ") " + type);
         }
         declarations.forEach(declaration -> routines.add(declaration.replace(" ", " aggregate "), null));
+        routines.lenient("single_value(element,int8) element", in -> {
+            if (in.get(1) instanceof Long rows && rows > 1) {
+                throw SqlState.CARDINALITY_VIOLATION.error(
+                        "more than one row returned by a subquery used as an expression");
+            }
+            return in.get(0);
+        });
         for (String declaration : List.of(
                 "row_number() int8",
                 "rank() int8",
@@ -74,8 +83,11 @@ final class Aggregates {
         }
     }
 
+    /** Whether the result is the first or last of the values in order. */
     static boolean isExtreme(AggregateCall call) {
-        return call.name().equals("min") || call.name().equals("max");
+        return call.name().equals("min")
+                || call.name().equals("max")
+                || call.name().equals("any_value");
     }
 
     /** Whether the result is computed from a list of all rows. */

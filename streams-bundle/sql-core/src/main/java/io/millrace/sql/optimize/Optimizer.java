@@ -75,7 +75,7 @@ public final class Optimizer {
                 withoutOrder(sort.input()), List.of(), sort.order(), offset, count, Plan.Ranking.ROW_NUMBER, false);
     }
 
-    private static long constant(Expr expr, long ifNull) {
+    static long constant(Expr expr, long ifNull) {
         if (!(expr instanceof Literal literal)
                 || (literal.value() instanceof Long count && (count < 0 || count > Integer.MAX_VALUE))) {
             throw SqlState.FEATURE_NOT_SUPPORTED.error(

@@ -11,11 +11,12 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Replaces the subqueries of one node by joins with its input, which a view can maintain. */
+/** Replaces the subqueries of one node, or a lateral join, by joins with its input, which a view can maintain. */
 final class SubqueryRemover {
 
     /** A subquery may be joined three times, and so may each one inside it. */
@@ -28,7 +29,15 @@ final class SubqueryRemover {
     }
 
     static Plan remove(Plan original) {
-        Plan plan = Plans.mapInputs(original, SubqueryRemover::remove);
+        Plan prepared = switch (original) {
+            case Plan.Aggregate node -> Sorted.inheritOrder(node);
+            case Plan.Filter(Plan.Lateral join, Expr condition) -> filterFirst(join, Exprs.conjuncts(condition));
+            default -> original;
+        };
+        Plan plan = Plans.mapInputs(prepared, SubqueryRemover::remove);
+        if (plan instanceof Plan.Lateral join) {
+            return new SubqueryRemover(join.left()).lateral(join);
+        }
         Optional<Expr> first =
                 Plans.expressions(plan).stream().filter(Exprs::hasSubquery).findFirst();
         if (first.isEmpty()) {
@@ -40,12 +49,31 @@ final class SubqueryRemover {
             when join.kind() == Plan.JoinKind.INNER ->
                 new SubqueryRemover(new Plan.Join(join.kind(), join.left(), join.right(), Expr.TRUE))
                         .filter(Exprs.conjuncts(join.residual()));
-            case Plan.Project _, Plan.Aggregate _ -> {
-                SubqueryRemover remover = new SubqueryRemover(plan.inputs().getFirst());
-                yield Plans.mapInputs(Plans.mapExpressions(plan, remover::value), _ -> remover.input);
+            case Plan.Join join -> outerJoin(join);
+            case Plan.Project _, Plan.Aggregate _ ->
+                new SubqueryRemover(plan.inputs().getFirst()).values(plan);
+            case Plan.Window _, Plan.Expand _ -> {
+                Plan source = plan.inputs().getFirst();
+                Plan node = new SubqueryRemover(source).values(plan);
+                yield without(node, source.width(), node.inputs().getFirst().width());
             }
             default -> throw unsupported(first.orElseThrow(), "a subquery in this place");
         };
+    }
+
+    /** The left side may become a domain, which should not hold the rows that WHERE excludes. */
+    private static Plan filterFirst(Plan.Lateral join, List<Expr> conditions) {
+        List<Expr> early = FilterPushdown.take(
+                conditions,
+                condition -> Exprs.columns(condition).length() <= join.left().width());
+        return Plans.filter(
+                new Plan.Lateral(
+                        join.outer(),
+                        Plans.filter(join.left(), early),
+                        join.right(),
+                        join.arguments(),
+                        join.condition()),
+                conditions);
     }
 
     private static SqlException unsupported(Expr where, String what) {
@@ -56,6 +84,86 @@ final class SubqueryRemover {
                         position[0] == 0 && node instanceof Expr.Subquery subquery ? subquery.position() : position[0]);
         return SqlState.FEATURE_NOT_SUPPORTED.error(
                 what + " is not supported in a materialized view; write it as a join", position[0]);
+    }
+
+    private static Plan without(Plan plan, int from, int to) {
+        List<Expr> columns = new ArrayList<>(Exprs.identity(plan.types()));
+        columns.subList(from, to).clear();
+        return Plans.project(plan, columns);
+    }
+
+    /** Computes each subquery of the condition as a further column of the side that it reads. */
+    private static Plan outerJoin(Plan.Join join) {
+        int width = join.left().width();
+        List<Expr> left = new ArrayList<>(Exprs.identity(join.left().types()));
+        List<Expr> right = new ArrayList<>(Exprs.identity(join.right().types()));
+        Exprs.replace(join.residual(), node -> {
+            if (!(node instanceof Expr.Subquery)) {
+                return null;
+            }
+            BitSet columns = Exprs.columns(node);
+            if (columns.length() <= width) {
+                left.add(node);
+            } else if (columns.nextSetBit(0) >= width) {
+                right.add(Exprs.shift(node, -width));
+            } else {
+                throw unsupported(node, "a subquery that reads both sides of an outer join");
+            }
+            return node;
+        });
+        Expr condition = Exprs.replace(join.residual(), node -> {
+            if (!(node instanceof Expr.Subquery) && !(node instanceof Expr.Column)) {
+                return null;
+            }
+            int index =
+                    left.contains(node) ? left.indexOf(node) : left.size() + right.indexOf(Exprs.shift(node, -width));
+            return new Expr.Column(index, node.type());
+        });
+        Plan joined = new Plan.Join(
+                join.kind(),
+                remove(Plans.project(join.left(), left)),
+                remove(Plans.project(join.right(), right)),
+                condition);
+        return without(without(joined, left.size() + join.right().width(), joined.width()), width, left.size());
+    }
+
+    private Plan lateral(Plan.Lateral join) {
+        List<Expr> columns = Exprs.identity(input.types());
+        if (join.outer() && Exprs.hasSubquery(join.condition())) {
+            throw unsupported(join.condition(), "a subquery in the condition of LEFT JOIN LATERAL");
+        }
+        Unnested right = new Decorrelator(input, join.arguments()).unnest(join.right());
+        if (!join.outer()) {
+            List<Expr> outputs =
+                    join(right.padded() ? Plan.JoinKind.LEFT : Plan.JoinKind.INNER, right, join.arguments());
+            return new SubqueryRemover(new Plan.Project(input, Exprs.concat(columns, outputs)))
+                    .filter(Exprs.conjuncts(join.condition()));
+        }
+        List<Expr> outputs;
+        if (right.padded()) {
+            outputs = join(Plan.JoinKind.LEFT, right, join.arguments());
+            Expr matches = Exprs.substitute(join.condition(), Exprs.concat(columns, outputs));
+            outputs = Exprs.map(outputs, output -> Unnested.onlyIf(matches, output));
+        } else {
+            // The condition may read the left row and the query around the join, so both become arguments.
+            List<Expr> arguments = new ArrayList<>(join.arguments());
+            Expr condition = Exprs.replace(join.condition(), node -> switch (node) {
+                case Expr.Column column when column.index() >= columns.size() -> Exprs.shift(node, -columns.size());
+                case Expr.Column _, Expr.Outer _ -> append(arguments, node);
+                default -> null;
+            });
+            outputs = join(Plan.JoinKind.LEFT, right.where(condition), arguments);
+        }
+        return new Plan.Project(input, Exprs.concat(columns, outputs));
+    }
+
+    private static Expr append(List<Expr> arguments, Expr value) {
+        arguments.add(value);
+        return new Expr.Outer(arguments.size() - 1, value.type());
+    }
+
+    private Plan values(Plan node) {
+        return Plans.mapInputs(Plans.mapExpressions(node, this::value), _ -> input);
     }
 
     private Plan filter(List<Expr> conditions) {
@@ -74,65 +182,75 @@ final class SubqueryRemover {
         return Plans.project(input, columns);
     }
 
-    private static Unnested unnest(Expr.Subquery subquery, Plan plan, boolean ignoreDuplicates) {
-        boolean needlessLimit = subquery.form() == Expr.Subquery.Form.EXISTS
-                && plan instanceof Plan.Limit(Plan _, Literal offset, Literal(Long count, SqlType _))
-                && offset.value() == null
-                && count > 0;
-        Unnested unnested = Unnested.of(needlessLimit ? plan.inputs().getFirst() : plan, ignoreDuplicates);
-        if (Plans.isCorrelated(unnested.plan())
-                || unnested.conditions().stream().anyMatch(Exprs::hasSubquery)) {
-            throw unsupported(subquery, "this correlated subquery");
-        }
-        return unnested;
-    }
-
-    /** Rewrites an expression of a subquery to one over the row of its join with the input. */
-    private Expr joined(Expr expr, Expr.Subquery subquery) {
-        if (Exprs.hasSubquery(expr)) {
-            throw unsupported(expr, "a subquery in this place");
-        }
-        return Exprs.replace(
-                Exprs.shift(expr, input.width()),
-                node -> node instanceof Expr.Outer outer ? subquery.arguments().get(outer.index()) : null);
-    }
-
-    private void join(Plan.JoinKind kind, Plan right, List<Expr> conditions) {
-        input = new Plan.Join(kind, input, remove(right), Exprs.and(conditions));
+    /** Returns the outputs of the subquery, over the new input. */
+    private List<Expr> join(Plan.JoinKind kind, Unnested right, List<Expr> arguments) {
+        Unnested joined = right.joinedTo(kind, input, arguments);
+        input = joined.plan();
         int[] nodes = {0};
-        Plans.visit(input, _ -> nodes[0]++);
-        if (nodes[0] > MAX_NODES) {
-            throw SqlState.STATEMENT_TOO_COMPLEX.error("the query has too many subqueries for a materialized view");
+        Plans.visit(input, _ -> {
+            if (++nodes[0] > MAX_NODES) {
+                throw SqlState.STATEMENT_TOO_COMPLEX.error("the query has too many subqueries for a materialized view");
+            }
+        });
+        return joined.outputs();
+    }
+
+    /** Returns the rows of an EXISTS or ANY, for which it does not matter how often a row occurs. */
+    private Unnested candidates(Expr.Subquery subquery) {
+        return new Decorrelator(input, subquery.arguments())
+                .rows(remove(withDuplicates(subquery.plan(), subquery.form() == Expr.Subquery.Form.EXISTS)));
+    }
+
+    private static Plan withDuplicates(Plan plan, boolean anyRow) {
+        return switch (plan) {
+            case Plan.Limit(Plan input, Literal offset, Literal(Long count, SqlType _))
+            when anyRow && offset.value() == null && count > 0 -> withDuplicates(input, true);
+            case Plan.Project _, Plan.Sort _ -> Plans.mapInputs(plan, input -> withDuplicates(input, anyRow));
+            case Plan.Aggregate node
+            when node.calls().isEmpty() && !node.keys().isEmpty() && Plans.isCorrelated(node) ->
+                new Plan.Project(node.input(), node.keys());
+            default -> plan;
+        };
+    }
+
+    /** Compares the operands with a row of the subquery. They follow its arguments. */
+    private static List<Expr> comparisons(Expr.Subquery subquery) {
+        List<Expr> columns = Exprs.identity(subquery.plan().types());
+        return IntStream.range(0, subquery.operands().size())
+                .mapToObj(i -> Exprs.condition(
+                        subquery.comparison(),
+                        new Expr.Outer(
+                                subquery.arguments().size() + i,
+                                subquery.operands().get(i).type()),
+                        columns.get(i)))
+                .toList();
+    }
+
+    /** Returns the ways in which the comparisons are not false. Those of a single one need no nested loop if it is "=". */
+    private static List<Expr> possibleMatches(List<Expr> comparisons) {
+        if (comparisons.size() > 1) {
+            return List.of(Exprs.and(
+                    Exprs.map(comparisons, comparison -> Exprs.condition(Expr.COALESCE, comparison, Expr.TRUE))));
         }
+        return comparisons.stream()
+                .flatMap(comparison -> Exprs.children(comparison).stream())
+                .map(operand -> Exprs.condition(Expr.IS_NULL, operand))
+                .toList();
     }
 
     private void semiJoin(Expr.Subquery subquery, boolean negated) {
-        Unnested right = unnest(subquery, subquery.plan(), true);
-        List<Expr> correlation = Exprs.map(right.conditions(), condition -> joined(condition, subquery));
-        List<Expr> comparisons = IntStream.range(0, subquery.operands().size())
-                .mapToObj(i -> Exprs.condition(
-                        subquery.comparison(),
-                        subquery.operands().get(i),
-                        joined(right.outputs().get(i), subquery)))
-                .toList();
-        // NOT IN is also not true if a comparison is NULL.
-        if (negated && comparisons.size() > 1) {
-            join(
-                    Plan.JoinKind.ANTI,
-                    right.plan(),
-                    Exprs.concat(
-                            correlation,
-                            Exprs.map(
-                                    comparisons, comparison -> Exprs.condition(Expr.COALESCE, comparison, Expr.TRUE))));
-            return;
+        Unnested right = candidates(subquery);
+        List<Expr> comparisons = comparisons(subquery);
+        List<Expr> matches = new ArrayList<>();
+        if (!negated || comparisons.size() <= 1) {
+            matches.add(Exprs.and(comparisons));
         }
-        join(negated ? Plan.JoinKind.ANTI : Plan.JoinKind.SEMI, right.plan(), Exprs.concat(correlation, comparisons));
-        for (Expr operand :
-                negated && !comparisons.isEmpty() ? Exprs.children(comparisons.getFirst()) : List.<Expr>of()) {
-            join(
-                    Plan.JoinKind.ANTI,
-                    right.plan(),
-                    Exprs.concat(correlation, List.of(Exprs.condition(Expr.IS_NULL, operand))));
+        // NOT IN is also not true if a comparison is NULL.
+        if (negated) {
+            matches.addAll(possibleMatches(comparisons));
+        }
+        for (Expr match : matches) {
+            join(negated ? Plan.JoinKind.ANTI : Plan.JoinKind.SEMI, right.where(match), Exprs.children(subquery));
         }
     }
 
@@ -143,89 +261,52 @@ final class SubqueryRemover {
             return mapped;
         }
         return switch (subquery.form()) {
-            case EXISTS -> exists(subquery, unnest(subquery, subquery.plan(), true), List.of());
-            case ANY -> in(subquery);
-            case SCALAR -> scalar(subquery);
-            case ARRAY -> throw unsupported(subquery, "ARRAY of a subquery");
+            case EXISTS -> exists(subquery, candidates(subquery));
+            case ANY -> any(subquery);
+            case SCALAR -> scalar(subquery.plan(), subquery.arguments());
+            case ARRAY -> array(subquery);
         };
     }
 
-    private Expr exists(Expr.Subquery subquery, Unnested right, List<Expr> further) {
-        int marker = groupedJoin(subquery, right.plan(), Exprs.concat(right.conditions(), further), List.of());
-        return Exprs.not(Exprs.condition(Expr.IS_NULL, new Expr.Column(marker, SqlType.BOOL)));
+    private Expr exists(Expr.Subquery subquery, Unnested rows) {
+        List<Expr> arguments = Exprs.children(subquery);
+        return join(Plan.JoinKind.LEFT, new Decorrelator(input, arguments).exists(rows), arguments)
+                .getFirst();
     }
 
-    private Expr in(Expr.Subquery original) {
-        if (original.operands().size() > 1 || !original.comparison().equals("=")) {
-            throw unsupported(original, "this comparison with a subquery outside the top level of WHERE");
-        }
-        Expr operand = original.operands().getFirst();
-        Expr.Subquery subquery = new Expr.Subquery(
-                original.form(),
-                original.plan(),
-                Exprs.concat(original.arguments(), List.of(operand)),
-                List.of(),
-                null,
-                original.type(),
-                original.position());
-        Unnested right = unnest(subquery, subquery.plan(), true);
-        Expr candidate = right.outputs().getFirst();
-        Expr found = exists(
-                subquery,
-                right,
-                List.of(Exprs.condition(
-                        "=", candidate, new Expr.Outer(original.arguments().size(), operand.type()))));
-        Expr hasNull = exists(subquery, right, List.of(Exprs.condition(Expr.IS_NULL, candidate)));
-        Expr nullAndNotEmpty =
-                Exprs.and(List.of(Exprs.condition(Expr.IS_NULL, operand), exists(subquery, right, List.of())));
+    private Expr any(Expr.Subquery subquery) {
+        Unnested right = candidates(subquery);
+        List<Expr> comparisons = comparisons(subquery);
         return Exprs.condition(
                 Expr.CASE,
-                found,
+                exists(subquery, right.where(Exprs.and(comparisons))),
                 Expr.TRUE,
-                Exprs.or(List.of(hasNull, nullAndNotEmpty)),
+                Exprs.or(Exprs.map(possibleMatches(comparisons), match -> exists(subquery, right.where(match)))),
                 Exprs.nullOf(SqlType.BOOL),
                 Expr.FALSE);
     }
 
-    private Expr scalar(Expr.Subquery subquery) {
-        if (subquery.arguments().isEmpty() && hasAtMostOneRow(subquery.plan())) {
-            Expr value = new Expr.Column(input.width(), subquery.type());
-            join(Plan.JoinKind.LEFT, subquery.plan(), List.of());
-            return value;
-        }
-        Unnested above = Unnested.of(subquery.plan(), false);
-        if (!(above.plan() instanceof Plan.Aggregate aggregate)
-                || !aggregate.keys().isEmpty()) {
-            throw unsupported(subquery, "a scalar subquery that is not an aggregate of all its rows");
-        }
-        Unnested below = unnest(subquery, aggregate.input(), false);
-        int first = groupedJoin(
-                        subquery,
-                        below.plan(),
-                        below.conditions(),
-                        Exprs.map(aggregate.calls(), call -> call.map(below::inline)))
-                + 1;
-        List<Expr> results = new ArrayList<>();
-        for (AggregateCall call : aggregate.calls()) {
-            Expr column = new Expr.Column(first + results.size(), call.type());
-            // A missing group stands for no rows, whose count is not NULL.
-            results.add(
-                    call.name().equals("count") ? new Call(Expr.COALESCE, call.type(), column, Exprs.int8(0)) : column);
-        }
-        Expr value = above.conditions().isEmpty()
-                ? above.outputs().getFirst()
-                : new Call(
-                        Expr.CASE,
-                        subquery.type(),
-                        Exprs.and(above.conditions()),
-                        above.outputs().getFirst(),
-                        Exprs.nullOf(subquery.type()));
-        if (Exprs.hasSubquery(value)) {
-            throw unsupported(value, "a subquery in this place");
-        }
-        return Exprs.replace(
-                Exprs.substitute(value, results),
-                node -> node instanceof Expr.Outer outer ? subquery.arguments().get(outer.index()) : null);
+    private Expr array(Expr.Subquery subquery) {
+        AggregateCall collect = new AggregateCall(
+                "array_agg(element)",
+                Exprs.identity(subquery.plan().types()),
+                false,
+                Expr.TRUE,
+                List.of(),
+                subquery.type());
+        return new Call(
+                Expr.COALESCE,
+                subquery.type(),
+                scalar(new Plan.Aggregate(subquery.plan(), List.of(), List.of(collect)), subquery.arguments()),
+                new Literal(List.of(), subquery.type()));
+    }
+
+    private Expr scalar(Plan plan, List<Expr> arguments) {
+        Decorrelator decorrelator = new Decorrelator(input, arguments);
+        Unnested value = hasAtMostOneRow(plan)
+                ? decorrelator.unnest(remove(plan))
+                : decorrelator.single(decorrelator.rows(remove(plan)));
+        return join(Plan.JoinKind.LEFT, value, arguments).getFirst();
     }
 
     private static boolean hasAtMostOneRow(Plan plan) {
@@ -237,50 +318,5 @@ final class SubqueryRemover {
                 hasAtMostOneRow(plan.inputs().getFirst());
             default -> false;
         };
-    }
-
-    /**
-     * Groups the rows by the values that the conditions equate with the outer row, and left-joins the groups.
-     *
-     * @return the index of a column that is NULL if no group matches; the results of the calls follow it
-     */
-    private int groupedJoin(Expr.Subquery subquery, Plan rows, List<Expr> conditions, List<AggregateCall> calls) {
-        List<Expr> keys = new ArrayList<>();
-        List<Expr> local = new ArrayList<>();
-        List<Expr> on = new ArrayList<>();
-        for (Expr condition : conditions) {
-            List<Expr> operands = Exprs.children(condition);
-            int inner = !Exprs.isCall(condition, "=")
-                    ? -1
-                    : IntStream.of(0, 1)
-                            .filter(i -> !Exprs.hasOuter(operands.get(i))
-                                    && Exprs.columns(operands.get(1 - i)).isEmpty())
-                            .findFirst()
-                            .orElse(-1);
-            if (!Exprs.hasOuter(condition)) {
-                local.add(condition);
-            } else if (Exprs.columns(condition).isEmpty()) {
-                on.add(joined(condition, subquery));
-            } else if (inner >= 0) {
-                on.add(joined(
-                        Exprs.condition(
-                                "=",
-                                operands.get(1 - inner),
-                                new Expr.Column(keys.size(), operands.get(inner).type())),
-                        subquery));
-                keys.add(operands.get(inner));
-            } else {
-                throw unsupported(subquery, "a subquery here that is correlated other than by equalities");
-            }
-        }
-        // A constant key, so that there is no group without rows.
-        keys.add(Expr.TRUE);
-        Plan groups = new Plan.Aggregate(Plans.filter(rows, local), keys, calls);
-        if (Plans.isCorrelated(groups)) {
-            throw unsupported(subquery, "this correlated subquery");
-        }
-        int marker = input.width() + keys.size() - 1;
-        join(Plan.JoinKind.LEFT, groups, on);
-        return marker;
     }
 }

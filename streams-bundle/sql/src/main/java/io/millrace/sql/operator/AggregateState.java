@@ -43,7 +43,8 @@ final class AggregateState {
                 true);
         if (whole.isCompact()) {
             strategy = Strategy.COMPACT;
-        } else if ((descending || call.name().equals("min")) && SortBytes.supports(call.type())) {
+        } else if ((descending || call.name().equals("min") || call.name().equals("any_value"))
+                && SortBytes.supports(call.type())) {
             strategy = Strategy.EXTREME;
         } else {
             strategy = plain.isCompact() ? Strategy.DISTINCT : Strategy.ALL;

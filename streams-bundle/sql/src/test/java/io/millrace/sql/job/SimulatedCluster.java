@@ -277,8 +277,18 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
     }
 
     List<String> rows(String view, List<Long> ends) {
+        List<Column> columns = relations.get(RelationName.of(view)).relation().columns();
+        return lines(columns, read(view, columns, ends));
+    }
+
+    /** Runs a one-time query. */
+    List<String> query(String sql) {
+        Result result = session.execute(sql);
+        return lines(result.columns(), result.toList());
+    }
+
+    private List<Object[]> read(String view, List<Column> columns, List<Long> ends) {
         CatalogEntry.Member member = relations.get(RelationName.of(view));
-        List<Column> columns = member.relation().columns();
         List<Object[]> rows = new ArrayList<>();
         try (State state = new State(new StateSpace(Path.of("target", "unused"), Long.MAX_VALUE), null)) {
             Context context = new Context(state);
@@ -295,6 +305,10 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
             }
             context.requireNoBadRows();
         }
+        return rows;
+    }
+
+    private static List<String> lines(List<Column> columns, List<Object[]> rows) {
         return rows.stream()
                 .map(row -> IntStream.range(0, row.length)
                         .mapToObj(i -> row[i] == null
@@ -381,7 +395,8 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
 
     @Override
     public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
-        throw new UnsupportedOperationException("only views are simulated");
+        return Cursor.of(
+                read(relation.name().name(), columns, ends(relation.name().name())));
     }
 
     @Override

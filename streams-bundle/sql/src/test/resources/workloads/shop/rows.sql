@@ -1,0 +1,9 @@
+-- Each line is a table, its number of rows, and the values of the row with the key i. A few times are far in the future.
+customers 25: i, pick('ann', 'Bob', 'chen', 'Dara') || ' ' || pick('lee', 'O''Neil', 'Müller'), maybe(pick('user', 'User', 'a b') || upto(12) || pick('@example.com', '@shop.example')), maybe(pick('US', 'DE', 'JP')), maybe(nullif(upto(i - 1) % i, 0)), moment(60), maybe(date '1970-01-01' + upto(12000)), maybe(jsonb_build_object('newsletter', upto(2) = 1, 'address', jsonb_build_object('city', pick('Oslo', 'Lima'), 'zip', upto(99999)::text)))
+products 20: i, pick('Red', 'blue', 'Big') || ' ' || pick('Lamp', 'mug (2x)', 'Atlas'), maybe(pick('books', 'toys', 'home')), upto(30) * 4.99, upto(30) - 1, maybe((ARRAY['sale', 'new', 'eco'])[upto(3):upto(3)]), upto(4) > 1
+orders 80: i, upto(22), pick('pending', 'paid', 'paid', 'shipped', 'refunded', 'canceled'), upto(50000) / 100.0, pick('SPRING', 'VIP', NULL, NULL), t + (upto(20) / 20) * interval '70 years', maybe(t + upto(400000) * interval '1 second') FROM moment(150) t
+order_items 120: i, upto(80), upto(18), upto(4), upto(30) * 4.99
+payments 80: i, upto(80), upto(50000) / 100.0, pick('card', 'card', 'paypal', 'invoice'), pick('succeeded', 'succeeded', 'failed'), moment(90)
+subscriptions 30: i, upto(25), pick('free', 'team', 'business'), upto(5) * 9.5, upto(9), d, CASE WHEN upto(2) = 1 THEN d + upto(90) END FROM date(moment(120)) d
+events 150: i, maybe(upto(15)), pick('view', 'view', 'add_to_cart', 'checkout'), maybe(pick('/', '/cart?utm_source=mail&x=1', '/products/' || upto(20))), maybe(pick('{}', '{"source": "ads"}', '{"source": "mail", "value": ' || upto(99) || '.50, "items": [{"sku": "a", "qty": ' || upto(3) || '}, {"sku": "b", "qty": 2}]}')::jsonb), moment(20) + (upto(20) / 20) * interval '70 years'
+reviews 50: i, upto(20), upto(25), upto(5), maybe(pick('Great quality', 'arrived late and broken', 'great', '', 'Chocolate colored')), moment(150)
