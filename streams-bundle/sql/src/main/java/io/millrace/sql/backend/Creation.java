@@ -14,6 +14,7 @@ import io.millrace.sql.dataflow.DataflowPlanner;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.job.ViewJob;
+import io.millrace.sql.metastore.Alterations;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
@@ -36,14 +37,12 @@ import java.util.stream.Stream;
 /** Turns CREATE statements into objects, and checks that the caller may have them. */
 record Creation(Resources resources, Permissions permissions, Relations relations, Execution execution) {
 
-    private static final String[] JOB_OPTIONS = {
-        "partitions", "commit_interval_ms", "idle_timeout_ms", "retention_ms", "wait"
-    };
+    static final String[] JOB_OPTIONS = {"partitions", "commit_interval_ms", "idle_timeout_ms", "retention_ms", "wait"};
     private static final int MAX_PARTITIONS = 256;
     private static final long COMMIT_MILLIS = 50;
     private static final long IDLE_TIMEOUT_MILLIS = 10_000;
 
-    private static String newId() {
+    static String newId() {
         return UUID.randomUUID().toString().substring(0, 8);
     }
 
@@ -94,7 +93,8 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                                 dependencies,
                                 topics,
                                 parts.job == null ? null : parts.job.dataflow(),
-                                parts.connector != null),
+                                parts.connector != null,
+                                Alterations.NONE),
                         parts);
     }
 
@@ -155,7 +155,8 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                 create.dependencies(),
                 Map.of(),
                 null,
-                false);
+                false,
+                Alterations.NONE);
         Catalog bound = resources.catalog.read();
         resources.catalog.update(catalog -> {
             Optional<CatalogEntry> old = catalog.owner(create.name()).filter(_ -> create.orReplace());
@@ -179,7 +180,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     }
 
     /** A view is transactional if all of its inputs have epochs, and no watermark changes it between them. */
-    private Dataflow plan(Plan plan, DataflowPlanner.Target target, boolean emitOnClose) {
+    Dataflow plan(Plan plan, DataflowPlanner.Target target, boolean emitOnClose) {
         Dataflow eventual = DataflowPlanner.plan(plan, this::input, target, emitOnClose);
         Catalog catalog = resources.catalog.read();
         Set<Boolean> covered = new HashSet<>();
@@ -208,7 +209,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                 resources.topics.partitions(member.format().topic()));
     }
 
-    private ViewJob job(RelationName name, String id, Dataflow dataflow, Options options) {
+    ViewJob job(RelationName name, String id, Dataflow dataflow, Options options) {
         for (String topic : dataflow.isTransactional() ? dataflow.topics() : Set.<String>of()) {
             // The tables of earlier releases lack this setting.
             if (resources
@@ -231,7 +232,12 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     }
 
     Result materializedView(Command.CreateMaterializedView create) {
-        if (isNeeded(create.name(), create.ifNotExists())) {
+        if (create.orReplace() && create.ifNotExists()) {
+            throw SqlState.SYNTAX_ERROR.error("OR REPLACE and IF NOT EXISTS cannot be used together");
+        }
+        if (create.orReplace() && resources.catalog.read().owner(create.name()).isPresent()) {
+            new ViewReplacement(resources, permissions, this, execution).run(create);
+        } else if (isNeeded(create.name(), create.ifNotExists())) {
             Options options = Options.of(create.options(), JOB_OPTIONS);
             boolean waits = options.isOnByDefault("wait");
             Lifecycle.Parts parts = parts();

@@ -11,17 +11,18 @@ import io.millrace.sql.epoch.Timeline;
 import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.PartitionReader;
 import io.millrace.sql.platform.Permissions;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,27 +54,54 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
 
     Result all() {
         Catalog catalog = resources.catalog.read();
-        List<CatalogEntry> readable = catalog.all().stream()
-                .filter(entry -> entry.status() == CatalogEntry.Status.READY && Listings.mayRead(permissions, entry))
-                .toList();
-        flush(catalog, readable);
+        flush(catalog, readable(catalog.all()));
         return Result.done("FLUSH");
     }
 
-    /** Waits for a new view. It exists whatever happens here, so a failure is only a notice. */
+    private List<CatalogEntry> readable(List<CatalogEntry> entries) {
+        return entries.stream()
+                .filter(entry -> entry.status() == CatalogEntry.Status.READY && Listings.mayRead(permissions, entry))
+                .toList();
+    }
+
     void created(RelationName name) {
         Catalog catalog = resources.catalog.read();
+        flushOrTell(
+                catalog,
+                catalog.owner(name).stream().toList(),
+                "materialized view " + name + " is created, but not complete yet: ");
+    }
+
+    /** Waits until the dependents of a view show its new rows. */
+    void replaced(RelationName name) {
+        Catalog catalog = resources.catalog.read();
+        flushOrTell(
+                catalog,
+                readable(catalog.withDependents(catalog.owner(name).stream().toList(), true)),
+                "materialized view " + name + " is replaced, but not all of its dependents have followed yet: ");
+    }
+
+    /** The statement has succeeded whatever happens here, so a failure is only a notice. */
+    private void flushOrTell(Catalog catalog, List<CatalogEntry> wanted, String prefix) {
         try {
-            flush(catalog, catalog.owner(name).stream().toList());
+            flush(catalog, wanted);
         } catch (SqlException | KafkaException | UncheckedIOException e) {
-            execution.notice("materialized view " + name + " is created, but not complete yet: " + e.getMessage());
+            execution.notice(prefix + e.getMessage());
         }
     }
 
     /** Reports the problems of only the wanted objects, because an error may quote a row. */
     private void flush(Catalog catalog, List<CatalogEntry> wanted) {
         resources.health.forgetAllExcept(catalog);
-        List<CatalogEntry> all = catalog.withInputs(wanted);
+        List<CatalogEntry> all = new ArrayList<>();
+        for (CatalogEntry entry : catalog.withInputs(wanted)) {
+            if (catalog.pausedInput(entry).isEmpty()) {
+                all.add(entry);
+            } else if (wanted.contains(entry)) {
+                execution.notice("not waiting for " + entry.describe()
+                        + (entry.isPaused() ? ", which is paused" : ", which has a paused input"));
+            }
+        }
         Map<String, Long> roots = new HashMap<>();
         for (CatalogEntry entry : all) {
             unlessDropped(entry, () -> {
@@ -84,7 +112,9 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
                 }
             });
         }
-        if (all.stream().anyMatch(CatalogEntry::isDatabaseSource)) {
+        if (all.stream()
+                .anyMatch(entry -> entry.isDatabaseSource()
+                        || entry.replacement(Replacement.Phase.SWITCHING).isPresent())) {
             resources.rebuilds.run();
         }
         all.stream()
@@ -125,17 +155,19 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
 
     private Problems awaitEpoch(CatalogEntry view, Map<String, Long> roots) {
         String topic = view.dataflow().output().topic();
-        String id = view.topics().containsKey(topic) ? resources.epochs().id(topic) : view.jobName();
+        String id = resources.epochs().resultKey(view);
         Timeline timeline = resources.log.sync();
         await(
                 view,
                 () -> timeline.newest(id)
-                        .filter(result -> result.revision() >= view.dataflow().revisionNumber()
-                                && new Snapshot(0, result.roots(), Map.of()).covers(roots))
-                        .isPresent(),
+                                .filter(result ->
+                                        result.revision() >= view.dataflow().revisionNumber()
+                                                && new Snapshot(0, result.roots(), Map.of()).covers(roots))
+                                .isPresent()
+                        && timeline.hasFollowedSwaps(id),
                 () -> resources.rest.jobFailure(current(view).jobName()));
         awaitStable(view, topic);
-        return Listings.problems(resources.topics.stablyCommitted(view.jobName()));
+        return Listings.problems(resources.topics.stablyCommitted(current(view).jobName()));
     }
 
     /** Waits for the changes and schema changes that a source's database has committed. Returns the end offsets by topic id. */
@@ -187,7 +219,7 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
 
     /** During a rolling upgrade, the connector may run on a node that ends no epochs. */
     private void awaitMarker(CatalogEntry source, SourceDatabase database) {
-        LogReader log = resources.topics.reader(SourceDatabase.markerTopic(Topics.of(source.name())), 0);
+        LogReader log = resources.topics.reader(SourceDatabase.markerTopic(source.resource()), 0);
         PartitionReader markers = new PartitionReader(log, log.endOffset(LogReader.Isolation.READ_COMMITTED));
         String token = UUID.randomUUID().toString();
         database.writeMarker(token);
@@ -264,7 +296,7 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
     }
 
     /** @param failure is asked every second why the condition may never hold */
-    private void await(CatalogEntry entry, BooleanSupplier condition, Supplier<Optional<String>> failure) {
+    void await(CatalogEntry entry, BooleanSupplier condition, Supplier<Optional<String>> failure) {
         long checkedAt = System.nanoTime();
         int failedChecks = 0;
         for (long pause = 4; !condition.getAsBoolean(); pause = Math.min(MAX_PAUSE_MILLIS, pause + 2)) {

@@ -117,6 +117,7 @@ final class HealthMonitor implements AutoCloseable {
                             entry.name().toString(),
                             HealthCheck.State.DEGRADED,
                             text + "; see SHOW " + entry.kind().keywords() + "S")));
+            status.replacement(kind(entry)).ifPresent(findings::add);
         }
         return findings;
     }

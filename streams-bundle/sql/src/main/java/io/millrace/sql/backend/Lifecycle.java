@@ -1,16 +1,18 @@
 package io.millrace.sql.backend;
 
+import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Result;
+import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
+import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.Permissions;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -140,21 +143,32 @@ record Lifecycle(Resources resources) {
         return Result.done("DROP " + drop.kind().keywords());
     }
 
+    /** Finds an object that the caller may drop or alter. */
+    static Optional<CatalogEntry> select(
+            Catalog catalog,
+            ObjectKind kind,
+            RelationName name,
+            boolean ifExists,
+            Permissions permissions,
+            Consumer<String> notices) {
+        permissions.require(Permissions.Action.DELETE, catalog.resource(name));
+        if (ifExists && catalog.owner(name).isEmpty()) {
+            notices.accept(kind.keywords().toLowerCase(Locale.ROOT) + " \"" + name + "\" does not exist, skipping");
+            return Optional.empty();
+        }
+        return Optional.of(Listings.entry(catalog, kind, name));
+    }
+
     private static List<CatalogEntry> select(
             Catalog catalog, Command.Drop drop, Permissions permissions, Consumer<String> notices) {
         List<CatalogEntry> named = new ArrayList<>();
         for (RelationName name : drop.names()) {
-            permissions.require(Permissions.Action.DELETE, Topics.of(name));
-            if (drop.ifExists() && catalog.owner(name).isEmpty()) {
-                notices.accept(
-                        drop.kind().keywords().toLowerCase(Locale.ROOT) + " \"" + name + "\" does not exist, skipping");
-            } else {
-                named.add(Listings.entry(catalog, drop.kind(), name));
-            }
+            select(catalog, drop.kind(), name, drop.ifExists(), permissions, notices)
+                    .ifPresent(named::add);
         }
         List<CatalogEntry> all = catalog.withDependents(named, drop.cascade());
         for (CatalogEntry entry : all) {
-            permissions.require(Permissions.Action.DELETE, Topics.of(entry.name()));
+            permissions.require(Permissions.Action.DELETE, entry.resource());
             entry.members().stream()
                     .map(Relations::resource)
                     .filter(entry.topics()::containsKey)
@@ -179,6 +193,16 @@ record Lifecycle(Resources resources) {
                     .mapToObj(entry::jobName)
                     .forEach(this::removeJob);
         }
+        List<String> keys = new ArrayList<>(List.of(entry.id(), worker));
+        entry.replacement(Replacement.Phase.values()).ifPresent(replacement -> {
+            removeJob(replacement.oldJob());
+            removeJob(replacement.version().jobName());
+            keys.add(replacement.version().jobName());
+        });
+        keys.addAll(entry.topics().values());
+        if (entry.kind() == ObjectKind.MATERIALIZED_VIEW && entry.dataflow().revisionNumber() > 0) {
+            entry.topics().values().forEach(id -> keys.add(EpochRecord.Swap.key(id)));
+        }
         entry.topics()
                 .forEach((topic, id) -> resources
                         .topics
@@ -188,8 +212,7 @@ record Lifecycle(Resources resources) {
         if (!topics.isEmpty()) {
             resources.topics.delete(topics);
         }
-        resources.log.remove(Exprs.concat(
-                List.of(entry.id(), worker), List.copyOf(entry.topics().values())));
+        resources.log.remove(keys);
         resources.catalog.update(catalog ->
                 catalog.current(entry).isPresent() ? List.of(new CatalogTopic.Change(entry.name(), null)) : List.of());
         Catalog remaining = resources.catalog.read();
@@ -203,6 +226,12 @@ record Lifecycle(Resources resources) {
         resources.topics.delete(resources.node.logs().topics().stream()
                 .filter(topic -> topic.matches(Pattern.quote(job) + "-(\\d+|job\\.checkpoint)-(changelog|repartition)"))
                 .toList());
+    }
+
+    /** The job can no longer commit when this returns. Its topics stay. */
+    void stopJob(String job) {
+        deleteJob(job);
+        resources.topics.fenceJob(job);
     }
 
     /** A node that still ran the job would create its topics again. */

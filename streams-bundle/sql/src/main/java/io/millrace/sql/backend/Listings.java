@@ -7,10 +7,10 @@ import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.DataflowText;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Permissions;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.RelationName;
@@ -93,7 +93,7 @@ record Listings(Resources resources, Permissions permissions) {
                             (long) resources.node.logs().partitions(topic).orElse(0)
                         })
                 : resources.catalog.read().all().stream()
-                        .filter(entry -> entry.kind() == kind && describes(Topics.of(entry.name())))
+                        .filter(entry -> entry.kind() == kind && describes(entry.resource()))
                         .map(this::row);
         return Result.rows(columns(kind), Cursor.of(rows.toList()));
     }
@@ -106,7 +106,7 @@ record Listings(Resources resources, Permissions permissions) {
         String name = entry.name().toString();
         return switch (entry.kind()) {
             case VIEW, TOPIC -> new Object[] {name};
-            case TABLE -> new Object[] {name, Topics.of(entry.name())};
+            case TABLE -> new Object[] {name, entry.resource()};
             case SOURCE -> {
                 ObjectStatus status = ObjectStatus.read(resources, entry);
                 String relations = entry.members().stream()
@@ -178,7 +178,14 @@ record Listings(Resources resources, Permissions permissions) {
                                 : "the reason needs Read on its inputs",
                         permissions.seesConnectors() ? status.connectorError() : "",
                         seesInput ? status.problem() : "",
-                        seesInput ? status.rows().lastError() : "")
+                        seesInput ? status.rows().lastError() : "",
+                        status.entry()
+                                .replacement(Replacement.Phase.ABANDONED, Replacement.Phase.FAILED)
+                                .map(failed -> "its replacement failed"
+                                        + (seesInput(permissions, failed.version())
+                                                ? ", because " + failed.failure()
+                                                : ""))
+                                .orElse(""))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse(null);
@@ -193,8 +200,9 @@ record Listings(Resources resources, Permissions permissions) {
     }
 
     private CatalogEntry described(ObjectKind kind, RelationName name) {
-        permissions.require(Permissions.Action.DESCRIBE, Topics.of(name));
-        return entry(resources.catalog.read(), kind, name);
+        Catalog catalog = resources.catalog.read();
+        permissions.require(Permissions.Action.DESCRIBE, catalog.resource(name));
+        return entry(catalog, kind, name);
     }
 
     Result statement(ObjectKind kind, RelationName name) {

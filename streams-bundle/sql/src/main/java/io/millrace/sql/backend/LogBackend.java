@@ -154,8 +154,7 @@ final class LogBackend implements Backend {
             case Command.CreateSource create -> creation.source(create);
             case Command.CreateTable create -> creation.table(create);
             case Command.CreateView create -> creation.view(create);
-            case Command.CreateMaterializedView create
-            when create.orReplace() -> throw SqlException.unsupported("replacing a materialized view");
+
             case Command.CreateMaterializedView create -> creation.materializedView(create);
             case Command.CreateSink create -> creation.sink(create);
             case Command.Rename _, Command.Pause _ -> throw SqlException.unsupported("this ALTER statement");

@@ -36,6 +36,17 @@ record NodeEpochs(Resources resources) implements Epochs {
     }
 
     @Override
+    public Timeline syncedTimeline() {
+        return resources.log.sync();
+    }
+
+    /** As {@link Resources#resultKey}, for a view or sink. */
+    String resultKey(CatalogEntry view) {
+        String topic = view.dataflow().output().topic();
+        return view.topics().containsKey(topic) ? id(topic) : view.jobName();
+    }
+
+    @Override
     public String id(String topic) {
         return resources.topics.id(topic).orElseThrow(() -> Topics.missing(topic));
     }
@@ -49,7 +60,7 @@ record NodeEpochs(Resources resources) implements Epochs {
     boolean covers(Catalog catalog, RelationName name) {
         return catalog.owner(name)
                 .filter(entry -> switch (entry.kind()) {
-                    case TABLE -> resources.topics.partitions(Topics.of(name)) == 1;
+                    case TABLE -> resources.topics.partitions(entry.resource()) == 1;
                     case SOURCE -> entry.hasConnector() && areSupported();
                     case MATERIALIZED_VIEW -> entry.dataflow().isTransactional();
                     default -> false;
@@ -73,14 +84,13 @@ record NodeEpochs(Resources resources) implements Epochs {
 
     /** Ends an epoch after all statements on a table that have returned. Its stable offset is always between two. */
     Map<String, Long> endEpoch(CatalogEntry table, Cancellation cancellation) {
-        EpochRecord.Commit commit =
-                commit(table, reader(Topics.of(table.name()), 0).settledOffset(cancellation));
+        EpochRecord.Commit commit = commit(table, reader(table.resource(), 0).settledOffset(cancellation));
         resources.log.append(commit);
         return commit.ends();
     }
 
     private EpochRecord.Commit commit(CatalogEntry table, long end) {
-        return new EpochRecord.Commit(table.id(), 0, Map.of(id(Topics.of(table.name())), end), null);
+        return new EpochRecord.Commit(table.id(), 0, Map.of(id(table.resource()), end), null);
     }
 
     static boolean hasTransactionalReader(Catalog catalog, CatalogEntry table) {

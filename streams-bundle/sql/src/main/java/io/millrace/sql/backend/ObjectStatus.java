@@ -2,9 +2,11 @@ package io.millrace.sql.backend;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.api.health.HealthCheck;
 import io.millrace.database.event.CommitMarker;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.metastore.CatalogEntry;
+import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.platform.PartitionReader;
@@ -30,6 +32,7 @@ record ObjectStatus(
         String connectorError,
         String problem) {
     private static final String RUNNING = "RUNNING";
+    private static final String PAUSED = "PAUSED";
     private static final Set<String> STOPPED = Set.of("FAILED", "WAITING", "PAUSED", "STOPPED", "MISSING");
 
     static ObjectStatus read(Resources resources, CatalogEntry entry) {
@@ -58,6 +61,14 @@ record ObjectStatus(
         if (problem.isEmpty() && resources.databases.isUnchecked(entry)) {
             problem = "its database cannot be checked; the node's log has the reason";
         }
+        if (entry.isPaused() && (entry.dataflow() != null || state.equals(PAUSED))) {
+            return new ObjectStatus(entry, PAUSED, lag, rows(resources, entry), "", "", paused(entry));
+        }
+        if (state.equals(RUNNING)
+                && entry.replacement(Replacement.Phase.BUILDING, Replacement.Phase.SWITCHING)
+                        .isPresent()) {
+            state = "REPLACING";
+        }
         boolean ready = entry.status() == CatalogEntry.Status.READY;
         return new ObjectStatus(
                 entry,
@@ -67,6 +78,10 @@ record ObjectStatus(
                 job.path("detail").asText(),
                 Secrets.mask(connector.detail()),
                 ready ? problem : "");
+    }
+
+    static String paused(CatalogEntry entry) {
+        return "it is paused; run ALTER " + entry.kind().keywords() + " " + entry.name() + " RESUME";
     }
 
     static Problems rows(Resources resources, CatalogEntry entry) {
@@ -105,6 +120,28 @@ record ObjectStatus(
     /** Returns what a reader of the object must know; empty if it is healthy. */
     Optional<String> finding() {
         return problem.isEmpty() ? badRows(rows) : Optional.of(problem);
+    }
+
+    /** Returns what an operator must know about the view's replacement. Its readers are not affected. */
+    Optional<HealthCheck.Finding> replacement(String kind) {
+        String name = entry.name().toString();
+        return entry.replacement(Replacement.Phase.values()).map(replacement -> switch (replacement.phase()) {
+            case BUILDING ->
+                new HealthCheck.Finding(
+                        kind,
+                        name,
+                        HealthCheck.State.OK,
+                        "its new version is being built by job "
+                                + replacement.version().jobName());
+            case SWITCHING ->
+                new HealthCheck.Finding(kind, name, HealthCheck.State.OK, "it is switching to its new version");
+            case ABANDONED, FAILED ->
+                new HealthCheck.Finding(
+                        kind,
+                        name,
+                        HealthCheck.State.DEGRADED,
+                        "it keeps its old query, because its replacement failed; see SHOW MATERIALIZED VIEWS, and replace it again");
+        });
     }
 
     static Optional<String> badRows(Problems rows) {

@@ -6,6 +6,7 @@ import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.type.RelationName;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
@@ -32,14 +33,14 @@ final class ReadWarnings {
                 .withInputs(catalog.owner(relation).stream().toList())
                 .reversed()
                 .stream()
-                .flatMap(entry -> resources
-                        .health
-                        .finding(entry)
-                        .filter(finding -> !resources.databases.isAboutOneTable(entry, finding))
-                        .map(finding -> Listings.seesInput(permissions, entry)
-                                ? entry.describe() + ": " + finding
-                                : "it or one of its inputs has stopped or lacks rows")
-                        .stream());
+                .flatMap(entry -> (entry.isPaused()
+                                ? Optional.of(ObjectStatus.paused(entry))
+                                : resources.health.finding(entry))
+                                .filter(finding -> !resources.databases.isAboutOneTable(entry, finding))
+                                .map(finding -> Listings.seesInput(permissions, entry)
+                                        ? entry.describe() + ": " + finding
+                                        : "it or one of its inputs has stopped or lacks rows")
+                                .stream());
         resources
                 .tables
                 .find(topic)

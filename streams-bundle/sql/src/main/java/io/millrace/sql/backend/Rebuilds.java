@@ -5,6 +5,7 @@ import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
+import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.source.ColumnChanges;
 import io.millrace.sql.source.SourceTable;
@@ -23,27 +24,35 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the jobs of views and sinks whose input columns were widened. The new job computes the result again and writes
- * the differences, while readers see the last result. Any node may do any step, and repeat it. Thread-safe.
+ * the differences, while readers see the last result. It also runs the {@link Swaps}. Any node may do any step, and
+ * repeat it. Thread-safe.
  */
 final class Rebuilds {
 
+    static final String PAUSED = "it is paused";
+
     private static final Logger LOG = LoggerFactory.getLogger(Rebuilds.class);
 
+    final Swaps swaps;
     private final Resources resources;
     /** Why a view keeps its plan, by its id. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
     Rebuilds(Resources resources) {
         this.resources = resources;
+        this.swaps = new Swaps(resources);
     }
 
     static Optional<String> denial(CatalogEntry view, ViewJob job) {
+        if (view.isPaused()) {
+            return Optional.of(PAUSED);
+        }
         return view.jobName().equals(job.name()) && !isPending(view)
                 ? Optional.empty()
                 : Optional.of("it is being rebuilt for wider columns");
     }
 
-    private static boolean isPending(CatalogEntry view) {
+    static boolean isPending(CatalogEntry view) {
         return view.dataflow().isTransactional() && !view.dataflow().revision().active();
     }
 
@@ -68,6 +77,7 @@ final class Rebuilds {
     }
 
     synchronized void run() {
+        advanceSwaps(Replacement.Phase.BUILDING);
         List<CatalogEntry> views = jobs(resources.catalog.read());
         refusals.keySet().retainAll(Exprs.map(views, CatalogEntry::id));
         for (CatalogEntry view : views) {
@@ -75,7 +85,7 @@ final class Rebuilds {
                 Catalog catalog = resources.catalog.read();
                 catalog.current(view)
                         .filter(current -> isDue(catalog, current))
-                        .ifPresent(current -> replan(catalog, current));
+                        .ifPresent(current -> store(catalog, replanned(catalog, current)));
                 refusals.remove(view.id());
             } catch (SqlException e) {
                 if (!e.getMessage().equals(refusals.put(view.id(), e.getMessage()))) {
@@ -90,6 +100,14 @@ final class Rebuilds {
         jobs(resources.catalog.read()).reversed().stream()
                 .filter(Rebuilds::isPending)
                 .forEach(this::replaceJob);
+        advanceSwaps(Replacement.Phase.SWITCHING, Replacement.Phase.ABANDONED);
+    }
+
+    private void advanceSwaps(Replacement.Phase... phases) {
+        resources.catalog.read().all().stream()
+                .filter(view -> view.status() == CatalogEntry.Status.READY
+                        && view.replacement(phases).isPresent())
+                .forEach(swaps::advance);
     }
 
     private boolean isDue(Catalog catalog, CatalogEntry view) {
@@ -106,19 +124,26 @@ final class Rebuilds {
                                 pair.getFirst().type(), pair.getLast().type()));
     }
 
-    /** Stores new plans for the view and for all that depend on its types, or for none. */
-    private void replan(Catalog catalog, CatalogEntry view) {
+    /** Returns new plans for those of the view and its dependents whose input types have changed. */
+    List<CatalogEntry> replanned(Catalog catalog, CatalogEntry view) {
         List<CatalogEntry> replanned = new ArrayList<>();
         Catalog next = catalog;
         for (CatalogEntry entry : catalog.withDependents(List.of(view), true).reversed()) {
             Replanner replanner = new Replanner(resources, next, entry);
             if (entry.dataflow() != null && !replanner.changedColumns().isEmpty()) {
-                if (entry.status() != CatalogEntry.Status.READY) {
-                    return;
-                }
                 replanned.add(replanner.replan());
                 next = next.with(replanned.getLast());
             }
+        }
+        return replanned;
+    }
+
+    /** Stores all plans, or none if the catalog has changed or one of the objects is busy. */
+    void store(Catalog catalog, List<CatalogEntry> replanned) {
+        if (!replanned.stream()
+                .flatMap(entry -> catalog.current(entry).stream())
+                .allMatch(entry -> entry.status() == CatalogEntry.Status.READY && swaps.hasHandedOver(entry))) {
+            return;
         }
         replanned.stream()
                 .filter(CatalogEntry::hasConnector)

@@ -41,11 +41,18 @@ record Replanner(Resources resources, Catalog catalog, CatalogEntry view) {
                 .reads()
                 .flatMap(read -> Stream.concat(read.columns().stream(), read.format().key().stream())
                         .flatMap(column -> present(read.format(), column.name())
-                                .filter(now ->
-                                        !now.type().equals(column.type()) || (now.nullable() && !column.nullable()))
+                                .filter(now -> !now.type().equals(column.type())
+                                        || (now.nullable() && !column.nullable() && mindsNulls(read.format(), column)))
                                 .map(now -> List.of(column, now))
                                 .stream()))
                 .toList();
+    }
+
+    /** A sink copies the NULLs of a view, unless they are in the primary key of its table. */
+    private boolean mindsNulls(TopicFormat format, Column column) {
+        return view.kind() != ObjectKind.SINK
+                || !format.own()
+                || (view.hasConnector() && format.keyNames().contains(column.name()));
     }
 
     private Optional<Column> present(TopicFormat format, String name) {
@@ -84,7 +91,10 @@ record Replanner(Resources resources, Catalog catalog, CatalogEntry view) {
                 false,
                 new Dataflow.Revision(
                         old.revisionNumber() + 1, false, old.revision().zone()));
-        RowFormat after = planned.output();
+        // A replacement keeps the key of the first version.
+        RowFormat after = view.kind() == ObjectKind.SINK
+                ? planned.output()
+                : planned.output().keyedAs(before);
         requireCompatible(before, after);
         return view.with(
                 query == null ? List.of() : List.of(Creation.member(query, after)),

@@ -14,6 +14,7 @@ import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
+import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.Permissions;
@@ -92,17 +93,18 @@ final class Resources implements Host, AutoCloseable {
         } catch (SqlException e) {
             return Optional.of("it runs with the rights of its creator; " + e.getMessage());
         }
-        Catalog current = job.dataflow().isTransactional()
-                        || job.dataflow()
-                                .reads()
-                                .anyMatch(read -> read.format().envelope() == TopicFormat.Envelope.DEBEZIUM)
-                ? catalog.read()
-                : Catalog.EMPTY;
+        Catalog current = catalog.read();
+        if (current.entries().values().stream()
+                .flatMap(entry -> entry.replacement(Replacement.Phase.SWITCHING).stream())
+                .anyMatch(replacement -> replacement.oldJob().equals(job.name()))) {
+            return Optional.of("it is being replaced");
+        }
         return view(current, job).flatMap(view -> Rebuilds.denial(view, job).or(() -> tables.obstacle(current, view)));
     }
 
     private static Optional<CatalogEntry> view(Catalog catalog, ViewJob job) {
         return catalog.entries().values().stream()
+                .flatMap(CatalogEntry::versions)
                 .filter(entry -> entry.dataflow() != null && job.name().startsWith(entry.workerName()))
                 .findFirst();
     }

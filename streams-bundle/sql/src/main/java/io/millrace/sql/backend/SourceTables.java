@@ -78,12 +78,18 @@ record SourceTables(Resources resources) {
 
     /** Returns a relation with the columns, under the names, that it had when the view was created. */
     CatalogEntry.Member asSeenBy(CatalogEntry view, CatalogEntry.Member member) {
-        return Optional.ofNullable(member.format())
-                .flatMap(format -> find(format.topic()))
-                .flatMap(table -> Optional.ofNullable(table.past().views().get(view.workerName()))
-                        .map(then -> table.member(
-                                member.relation().name(), member.format().topic(), then.columns())))
-                .orElse(member);
+        Integer width = view.alterations().widths().get(Relations.resource(member));
+        return width != null
+                ? member.narrowed(width)
+                : Optional.ofNullable(member.format())
+                        .flatMap(format -> find(format.topic()))
+                        .flatMap(table -> Optional.ofNullable(
+                                        table.past().views().get(view.workerName()))
+                                .map(then -> table.member(
+                                        member.relation().name(),
+                                        member.format().topic(),
+                                        then.columns())))
+                        .orElse(member);
     }
 
     Relation asSeenBy(Catalog catalog, RelationName view, Relation relation) {
@@ -99,7 +105,8 @@ record SourceTables(Resources resources) {
                 .map(member -> member.relation().name())
                 .toList();
         Map<String, Set<String>> readers = new HashMap<>();
-        for (CatalogEntry entry : catalog.all()) {
+        for (CatalogEntry entry :
+                catalog.all().stream().flatMap(CatalogEntry::versions).toList()) {
             if (!Collections.disjoint(entry.dependencies(), names)) {
                 readers.put(
                         entry.workerName(),

@@ -29,7 +29,7 @@ public record Dataflow(
     static final int TRANSACTIONAL_VERSION = 2;
 
     /**
-     * @param number how often the view was planned again, for wider columns
+     * @param number how often the view was planned again, for wider columns or a new query
      * @param active false until the job of the previous revision is gone
      * @param zone the time zone of the session that created it
      */
@@ -81,6 +81,10 @@ public record Dataflow(
     public Dataflow activated() {
         return new Dataflow(
                 version, steps, inputPartitions, partitions, new Revision(revision.number, true, revision.zone));
+    }
+
+    public Dataflow asRevision(int number) {
+        return new Dataflow(version, steps, inputPartitions, partitions, new Revision(number, true, revision.zone));
     }
 
     /** The topics that it reads. */

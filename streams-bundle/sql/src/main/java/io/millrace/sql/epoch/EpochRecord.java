@@ -11,7 +11,8 @@ import java.util.Map;
 @JsonSubTypes({
     @JsonSubTypes.Type(EpochRecord.Commit.class),
     @JsonSubTypes.Type(EpochRecord.Result.class),
-    @JsonSubTypes.Type(EpochRecord.Schema.class)
+    @JsonSubTypes.Type(EpochRecord.Schema.class),
+    @JsonSubTypes.Type(EpochRecord.Swap.class)
 })
 public sealed interface EpochRecord {
 
@@ -48,6 +49,22 @@ public sealed interface EpochRecord {
         @Override
         public String key() {
             return topic;
+        }
+    }
+
+    /**
+     * Ends the first epoch at which a view has a new query. The job of the old one can no longer write.
+     *
+     * @param readers the {@link Result#topic} of the view, and of all that derive from it
+     */
+    record Swap(String topic, int revision, List<String> readers) implements EpochRecord {
+        public static String key(String topic) {
+            return topic + "/swap";
+        }
+
+        @Override
+        public String key() {
+            return key(topic);
         }
     }
 

@@ -9,6 +9,11 @@ public interface Epochs {
 
     Timeline timeline();
 
+    /** Returns the timeline with every record that any node has appended. */
+    default Timeline syncedTimeline() {
+        return timeline();
+    }
+
     /** Returns the id under which the timeline knows a topic. */
     String id(String topic);
 

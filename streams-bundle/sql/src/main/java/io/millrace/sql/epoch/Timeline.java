@@ -9,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -21,6 +23,9 @@ import java.util.stream.Stream;
  *
  * <p>A view's result counts for an epoch only if it derives from exactly that epoch's offsets. So records that are lost,
  * repeated or compacted can delay a reader, but cannot give it a state that never existed.
+ *
+ * <p>A {@link EpochRecord.Swap} changes results although no offset moves. It is a barrier for its readers: each takes a
+ * step to it, and their earlier results do not count beyond it.
  */
 public final class Timeline {
 
@@ -32,6 +37,11 @@ public final class Timeline {
     private final Map<String, EpochRecord> last = new HashMap<>();
     /** By topic and epoch. A topic of a source or table is its own root. */
     private final Map<String, NavigableMap<Long, EpochRecord.Result>> results = new HashMap<>();
+
+    /** By topic, the epochs of the swaps that change it. */
+    private final Map<String, NavigableSet<Long>> barriers = new HashMap<>();
+    /** By topic, the epoch of its own last swap. */
+    private final Map<String, Long> swaps = new HashMap<>();
 
     private final Map<Runnable, Collection<String>> listeners = new HashMap<>();
 
@@ -49,6 +59,13 @@ public final class Timeline {
             // An epoch is beyond the offset only if the log was deleted.
             case EpochRecord.Result result -> add(Math.min(offset, result.epoch()), result);
             case EpochRecord.Schema schema -> notifyListeners(schema.topic());
+            case EpochRecord.Swap swap -> {
+                swaps.put(swap.topic(), offset);
+                swap.readers()
+                        .forEach(reader -> barriers.computeIfAbsent(reader, _ -> new TreeSet<>())
+                                .add(offset));
+                listeners.keySet().forEach(Runnable::run);
+            }
         }
     }
 
@@ -73,11 +90,15 @@ public final class Timeline {
     public synchronized void remove(String key) {
         last.remove(key);
         results.remove(key);
+        barriers.remove(key);
+        swaps.remove(key);
     }
 
     public synchronized void clear() {
         last.clear();
         results.clear();
+        barriers.clear();
+        swaps.clear();
     }
 
     /** @param listener must not block */
@@ -102,13 +123,45 @@ public final class Timeline {
         return Optional.ofNullable(history(topic).lastEntry()).map(Map.Entry::getValue);
     }
 
+    /** Returns where each of the roots ends now. */
+    public synchronized Map<String, Long> ends(Collection<String> roots) {
+        Map<String, Long> ends = new HashMap<>();
+        roots.forEach(root ->
+                newest(root).ifPresent(result -> ends.put(root, result.ends().getFirst())));
+        return ends;
+    }
+
+    /** Returns the epoch from which a revision of a view may write its topic. */
+    public synchronized Optional<Long> swapEpoch(String topic, int revision) {
+        return Optional.ofNullable(swaps.get(topic))
+                .filter(_ -> last(EpochRecord.Swap.key(topic)) instanceof EpochRecord.Swap swap
+                        && swap.revision() == revision);
+    }
+
+    /** Whether a view has followed every swap of itself and its inputs. */
+    public synchronized boolean hasFollowedSwaps(String topic) {
+        return history(topic).ceilingKey(barrier(topic, Long.MAX_VALUE)) != null;
+    }
+
+    /** Returns the last barrier up to the epoch; -1 if there is none. */
+    private long barrier(String topic, long epoch) {
+        return Objects.requireNonNullElse(
+                barriers.getOrDefault(topic, Collections.emptyNavigableSet()).floor(epoch), -1L);
+    }
+
     private NavigableMap<Long, EpochRecord.Result> history(String topic) {
         return results.getOrDefault(topic, Collections.emptyNavigableMap());
     }
 
-    /** Returns the latest epoch that all of the topics have completed. */
+    /** Returns the latest epoch that all of the topics have completed. A view that was swapped does not go back. */
     public synchronized Optional<Snapshot> latest(Collection<String> topics) {
+        long earliest = topics.stream()
+                .filter(topic -> swaps.containsKey(topic) && history(topic).ceilingKey(swaps.get(topic)) != null)
+                .mapToLong(swaps::get)
+                .max()
+                .orElse(Long.MIN_VALUE);
         return epochs(topics, Long.MAX_VALUE, NavigableMap::lowerKey, Comparator.reverseOrder())
+                .takeWhile(epoch -> epoch >= earliest)
                 .flatMap(epoch -> at(topics, epoch).stream())
                 .findFirst();
     }
@@ -128,6 +181,16 @@ public final class Timeline {
                                 .filter(next -> next.isAfter(current))
                                 .findFirst()
                                 .orElse(latest));
+    }
+
+    /** Returns the step that takes a view over its last barrier when its inputs have no later epoch. */
+    public synchronized Optional<Snapshot> crossing(String view, Collection<String> topics, Snapshot current) {
+        long barrier = barrier(view, Long.MAX_VALUE);
+        return current.epoch() >= barrier
+                ? Optional.empty()
+                : latest(topics)
+                        .flatMap(latest -> at(topics, Math.max(barrier, latest.epoch())))
+                        .filter(next -> next.covers(current.roots()));
     }
 
     /** Walks through the epochs at which one of the topics or of their roots has changed. */
@@ -155,7 +218,9 @@ public final class Timeline {
         Map<String, List<Long>> ends = new HashMap<>();
         for (String topic : topics) {
             Map.Entry<Long, EpochRecord.Result> found = history(topic).floorEntry(epoch);
-            if (found == null || !holdsAt(found.getValue(), found.getKey() == epoch, epoch)) {
+            if (found == null
+                    || found.getKey() < barrier(topic, epoch)
+                    || !holdsAt(found.getValue(), found.getKey() == epoch, epoch)) {
                 return Optional.empty();
             }
             roots.putAll(found.getValue().roots());

@@ -26,6 +26,13 @@ public record RowFormat(
         return key != null && !key.isEmpty() && !surrogate;
     }
 
+    /** Returns it with the key of another format, provided that its own key makes that one unique. */
+    public RowFormat keyedAs(RowFormat other) {
+        return other.key == null || (key != null && other.key.containsAll(key))
+                ? new RowFormat(topic, columns, other.key, false, surrogate, text)
+                : this;
+    }
+
     public List<Column> keyColumns() {
         return key == null ? List.of() : key.stream().map(columns::get).toList();
     }

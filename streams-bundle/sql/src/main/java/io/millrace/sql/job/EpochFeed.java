@@ -24,6 +24,7 @@ final class EpochFeed implements StepFeed {
     private static final long REQUEST_MILLIS = 200;
 
     private final Epochs epochs;
+    private final String resultKey;
     private final List<ViewInput> inputs;
     /** The topic id of each input. */
     private final List<String> ids;
@@ -39,7 +40,8 @@ final class EpochFeed implements StepFeed {
 
     private long requestedAt;
 
-    EpochFeed(Dataflow dataflow, List<ViewInput> inputs, Epochs epochs, Saved saved) {
+    EpochFeed(Dataflow dataflow, List<ViewInput> inputs, Epochs epochs, String resultKey, Saved saved) {
+        this.resultKey = resultKey;
         this.epochs = epochs;
         this.inputs = inputs;
         this.ids = Exprs.map(inputs, input -> epochs.id(input.topic()));
@@ -71,7 +73,11 @@ final class EpochFeed implements StepFeed {
     public Outcome advance(long step, long now) {
         if (!open) {
             previous = target;
-            return aim(() -> epochs.timeline().next(topics, target), now);
+            return aim(
+                    () -> epochs.timeline()
+                            .next(topics, target)
+                            .or(() -> epochs.timeline().crossing(resultKey, topics, target)),
+                    now);
         }
         for (; index < inputs.size(); index++) {
             ViewInput input = inputs.get(index);

@@ -29,7 +29,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Holds back the changes of a transactional view until their step is complete, writes their net effect, and then tells
- * the epoch log where it ends. A rebuilt view first reads its topic, and so writes only the differences.
+ * the epoch log where it ends. A rebuilt or replaced view reads its topic before its first write, and so writes only the
+ * differences.
  */
 final class ResultWriter {
 
@@ -42,7 +43,11 @@ final class ResultWriter {
     /** The epoch log may have lost the last result, or have a fenced task's after it. */
     private static final long REPEAT_MILLIS = 2_000;
 
+    private static final int LOADED_AT_ONCE = 1_000;
+
     enum Phase {
+        /** Another job still writes the topic. The changes add up to the whole result. */
+        STANDBY,
         LOADING,
         COLLECTING,
         WRITING
@@ -56,9 +61,13 @@ final class ResultWriter {
      * @param sequence the number of append-only rows
      */
     record Saved(Phase phase, Snapshot snapshot, CommitMarker counts, long sequence) {
-        static final Saved NEW = new Saved(Phase.LOADING, Snapshot.NONE, new CommitMarker(1, 0, 0), 0);
+        static Saved first(ViewJob job) {
+            return new Saved(
+                    job.standby() ? Phase.STANDBY : Phase.LOADING, Snapshot.NONE, new CommitMarker(1, 0, 0), 0);
+        }
     }
 
+    private final String job;
     private final Dataflow dataflow;
     private final RowFormat format;
     private final RowEncoder encoder;
@@ -68,7 +77,7 @@ final class ResultWriter {
     /** By record key: the values before and after the step. Append-only rows are in their order, with key and value. */
     private final SpillBuffer changes;
     /** By partition, the last offset. */
-    private final List<LongSupplier> written;
+    private List<LongSupplier> written;
 
     private final List<Supplier<EpochRecord>> uncommitted = new ArrayList<>();
     private Iterator<Record> existing;
@@ -82,25 +91,30 @@ final class ResultWriter {
     private EpochRecord last;
     private long offeredAt;
 
-    ResultWriter(Dataflow dataflow, Output output, Epochs epochs, String resultKey, SpillBuffer changes, Saved saved) {
-        this.dataflow = dataflow;
+    ResultWriter(ViewJob job, Output output, Epochs epochs, String resultKey, SpillBuffer changes, Saved saved) {
+        this.job = job.name();
+        this.dataflow = job.dataflow();
         this.format = dataflow.output();
         this.encoder = new RowEncoder(format);
         this.output = output;
         this.epochs = epochs;
         this.resultKey = resultKey;
         this.changes = changes;
-        this.written = Exprs.map(epochs.ends(format.topic()), end -> () -> end - 1);
+        this.written = lastOffsets();
         this.phase = saved.phase;
         this.snapshot = saved.snapshot;
         this.number = saved.counts.number();
         this.records = saved.counts.records();
         this.rows = saved.counts.rows();
         this.sequence = saved.sequence;
-        if (phase == Phase.COLLECTING && !snapshot.equals(Snapshot.NONE)) {
+        if ((phase == Phase.COLLECTING || phase == Phase.STANDBY) && !snapshot.equals(Snapshot.NONE)) {
             // The commit proves that no successor had written when the end offsets were read.
             announce();
         }
+    }
+
+    private List<LongSupplier> lastOffsets() {
+        return Exprs.map(epochs.ends(format.topic()), end -> () -> end - 1);
     }
 
     void add(byte[] key, byte[] before, byte[] after) {
@@ -131,7 +145,17 @@ final class ResultWriter {
 
     void complete(Snapshot reached) {
         snapshot = reached;
-        phase = Phase.WRITING;
+        if (phase != Phase.STANDBY) {
+            phase = Phase.WRITING;
+        } else if (epochs.syncedTimeline()
+                .swapEpoch(resultKey, dataflow.revisionNumber())
+                .filter(epoch -> reached.epoch() >= epoch)
+                .isPresent()) {
+            written = lastOffsets();
+            phase = Phase.LOADING;
+        } else {
+            announce();
+        }
     }
 
     /** Does some of the work that must precede further changes, and returns false if there is none. */
@@ -139,7 +163,7 @@ final class ResultWriter {
         switch (phase) {
             case LOADING -> load();
             case WRITING -> write(now);
-            case COLLECTING -> {
+            case STANDBY, COLLECTING -> {
                 return false;
             }
         }
@@ -151,13 +175,18 @@ final class ResultWriter {
         if (existing == null) {
             existing = dataflow.revisionNumber() > 0 ? epochs.read(format.topic()) : Collections.emptyIterator();
         }
-        if (!existing.hasNext()) {
-            phase = Phase.COLLECTING;
-            return;
+        for (int i = 0; i < LOADED_AT_ONCE && existing.hasNext(); i++) {
+            Record record = existing.next();
+            if (!Utils.utf8(record.key()).equals(CommitMarker.KEY)) {
+                byte[] key = RecordField.bytes(record.key());
+                byte[] known = changes.get(key);
+                changes.put(
+                        key,
+                        pair(comparable(RecordField.bytes(record.value())), known == null ? null : parts(known)[1]));
+            }
         }
-        Record record = existing.next();
-        if (!Utils.utf8(record.key()).equals(CommitMarker.KEY)) {
-            changes.put(RecordField.bytes(record.key()), pair(comparable(RecordField.bytes(record.value())), null));
+        if (!existing.hasNext()) {
+            phase = snapshot.equals(Snapshot.NONE) ? Phase.COLLECTING : Phase.WRITING;
         }
     }
 
@@ -204,11 +233,13 @@ final class ResultWriter {
         written.set(partition, output.sendForOffset(format.topic(), partition, key, value, now, headers));
     }
 
+    /** A standby job tells how far it is under its own name. */
     private void announce() {
+        String key = phase == Phase.STANDBY ? job : resultKey;
         Snapshot reached = snapshot;
         List<LongSupplier> offsets = List.copyOf(written);
         uncommitted.add(() -> new EpochRecord.Result(
-                resultKey,
+                key,
                 dataflow.revisionNumber(),
                 reached.epoch(),
                 reached.roots(),

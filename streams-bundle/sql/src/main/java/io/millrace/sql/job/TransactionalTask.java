@@ -64,7 +64,7 @@ final class TransactionalTask extends StageTask {
     public void begin(Map<TopicPartition, String> committed) {
         byte[] stored = state.get(TASK_STATE);
         Saved start = stored == null
-                ? new Saved(VERSION, 1, Problems.NONE, StepFeed.Saved.NEW, ResultWriter.Saved.NEW)
+                ? new Saved(VERSION, 1, Problems.NONE, StepFeed.Saved.NEW, ResultWriter.Saved.first(job))
                 : StoredJson.read(Utils.utf8(stored), Saved.class);
         if (start.version != VERSION) {
             throw new UnrecoverableException("its state has version " + start.version + "; upgrade the node");
@@ -75,7 +75,7 @@ final class TransactionalTask extends StageTask {
         context.setWatermark(Watermarks.UNBOUNDED);
         if (stageNumber == 0) {
             inputs.forEach(input -> input.addSources(job, host, context, (id, _) -> stage.receiver(id)));
-            feed = new EpochFeed(job.dataflow(), inputs, host.epochs(), start.feed);
+            feed = new EpochFeed(job.dataflow(), inputs, host.epochs(), host.resultKey(job), start.feed);
         } else {
             feed = new ShuffleFeed(
                     job.dataflow(),
@@ -87,7 +87,7 @@ final class TransactionalTask extends StageTask {
         }
         if (stageNumber == lastStage) {
             writer = new ResultWriter(
-                    job.dataflow(),
+                    job,
                     output,
                     host.epochs(),
                     host.resultKey(job),

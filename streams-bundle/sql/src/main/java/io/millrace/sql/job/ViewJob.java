@@ -15,8 +15,10 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param creator           whose ACLs the job is held to; null if the node was not secured
  * @param idleTimeoutMillis after which a partition without records no longer holds back the watermark
+ * @param standby           whether it replaces a running job, and so writes nothing before its swap's epoch
  */
-public record ViewJob(String name, Dataflow dataflow, Identity creator, long commitMillis, long idleTimeoutMillis) {
+public record ViewJob(
+        String name, Dataflow dataflow, Identity creator, long commitMillis, long idleTimeoutMillis, boolean standby) {
 
     public static final String KIND = FlowHost.PREFIX + "sql";
 
@@ -24,6 +26,17 @@ public record ViewJob(String name, Dataflow dataflow, Identity creator, long com
     private static final String CREATOR = "creator";
     private static final String COMMIT_INTERVAL = "commit.interval.ms";
     private static final String IDLE_TIMEOUT = "idle.timeout.ms";
+    private static final String STANDBY = "standby";
+
+    public ViewJob(String name, Dataflow dataflow, Identity creator, long commitMillis, long idleTimeoutMillis) {
+        this(name, dataflow, creator, commitMillis, idleTimeoutMillis, false);
+    }
+
+    /** @param creator a login, or null */
+    public static ViewJob standby(String name, Dataflow dataflow, String creator, long commitMillis) {
+        return new ViewJob(
+                name, dataflow, creator == null ? null : Identity.parse(creator), commitMillis, Long.MAX_VALUE, true);
+    }
 
     /** @throws IllegalArgumentException if the config is not a result of {@link #config} */
     public static ViewJob of(String name, Map<String, String> config) {
@@ -32,7 +45,8 @@ public record ViewJob(String name, Dataflow dataflow, Identity creator, long com
                 Dataflow.parse(config.getOrDefault(DATAFLOW, "{}")),
                 config.containsKey(CREATOR) ? Identity.parse(config.get(CREATOR)) : null,
                 Long.parseLong(config.get(COMMIT_INTERVAL)),
-                Long.parseLong(config.get(IDLE_TIMEOUT)));
+                Long.parseLong(config.get(IDLE_TIMEOUT)),
+                config.containsKey(STANDBY));
     }
 
     public Map<String, String> config() {
@@ -45,6 +59,9 @@ public record ViewJob(String name, Dataflow dataflow, Identity creator, long com
                 Long.toString(idleTimeoutMillis)));
         if (creator != null) {
             config.put(CREATOR, creator.login());
+        }
+        if (standby) {
+            config.put(STANDBY, "true");
         }
         return config;
     }

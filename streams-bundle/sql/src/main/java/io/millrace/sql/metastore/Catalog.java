@@ -1,6 +1,7 @@
 package io.millrace.sql.metastore;
 
 import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
@@ -36,6 +37,11 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
                         .findFirst());
     }
 
+    /** Returns the name in the ACLs of an object, which need not exist. */
+    public String resource(RelationName name) {
+        return entries.containsKey(name) ? entries.get(name).resource() : Topics.of(name);
+    }
+
     /** Returns the object that writes the topic, and deletes it when it is dropped. */
     public Optional<CatalogEntry> topicOwner(String topic) {
         return entries.values().stream()
@@ -65,13 +71,27 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
         });
     }
 
-    private static void requireReady(CatalogEntry entry) {
+    public static void requireReady(CatalogEntry entry) {
         if (entry.status() != CatalogEntry.Status.READY) {
             throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(entry.describe() + " is being "
                     + (entry.status() == CatalogEntry.Status.CREATING ? "created" : "dropped")
                     + "; if that statement was interrupted, run DROP "
                     + entry.kind().keywords() + " " + entry.name());
         }
+    }
+
+    /** Returns the present state of an object that no other statement is working on. */
+    public CatalogEntry requireIdle(CatalogEntry entry) {
+        CatalogEntry current = current(entry)
+                .orElseThrow(() -> SqlState.SERIALIZATION_FAILURE.error(
+                        entry.describe() + " was dropped or renamed during the statement"));
+        requireReady(current);
+        if (current.replacement(Replacement.Phase.BUILDING, Replacement.Phase.SWITCHING, Replacement.Phase.ABANDONED)
+                .isPresent()) {
+            throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(entry.describe()
+                    + " is being replaced; try again when SHOW MATERIALIZED VIEWS no longer says REPLACING");
+        }
+        return current;
     }
 
     /**
@@ -106,11 +126,21 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
                                             .filter(member -> created.dependencies()
                                                     .contains(member.relation().name()))
                                             .toList())
+                            || current.replacement(Replacement.Phase.SWITCHING).isPresent()
                             || current.status() != CatalogEntry.Status.READY)) {
                 throw SqlState.SERIALIZATION_FAILURE.error(
                         needed.describe() + " was dropped, replaced or altered during the statement");
             }
         }
+    }
+
+    /** Returns the paused object that keeps this one from advancing, which may be itself. */
+    public Optional<CatalogEntry> pausedInput(CatalogEntry entry) {
+        return entries.values().stream().noneMatch(CatalogEntry::isPaused)
+                ? Optional.empty()
+                : withInputs(List.of(entry)).reversed().stream()
+                        .filter(CatalogEntry::isPaused)
+                        .findFirst();
     }
 
     /** Checks that a plain view can take the place of another. As in PostgreSQL, it may only append columns. */

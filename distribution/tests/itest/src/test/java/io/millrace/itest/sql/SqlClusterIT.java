@@ -112,8 +112,9 @@ class SqlClusterIT {
 
             ledger.run(random, 30);
             ledger.awaitReaders(last.process);
+            ledger.beginSwap(last.sql);
             Future<?> changes = background.submit(() -> {
-                ledger.run(random, 100);
+                ledger.transact(random, 100);
                 shop.change(random, 600);
                 return null;
             });
@@ -123,6 +124,8 @@ class SqlClusterIT {
             views.change(last.sql);
             assertExact(shop, views, last.sql);
 
+            ledger.awaitReaders(last.process);
+            ledger.run(random, 30);
             ledger.awaitReaders(last.process);
             ledger.drop(last.sql);
             first.start(restartOptions);

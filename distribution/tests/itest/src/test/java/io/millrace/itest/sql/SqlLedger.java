@@ -19,7 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Random transactions and DDL in PostgreSQL, and readers that watch views and a sink meanwhile. Each transaction
- * increments a counter that is part of every result, so each result names the commit that it must equal.
+ * increments a counter that is part of every result, so each result names the commit that it must equal. Each
+ * replacement of a view adds a thousand to its counts, so each result also names its version.
  */
 final class SqlLedger implements AutoCloseable {
 
@@ -29,6 +30,7 @@ final class SqlLedger implements AutoCloseable {
     private static final List<String> TYPES = List.of("bigint", "numeric(20, 0)", "numeric(24, 2)");
 
     private final SqlShop shop;
+    private final int port;
     /** PostgreSQL's rows after each commit. */
     private final Map<Long, List<String>> expected = new ConcurrentHashMap<>();
 
@@ -38,6 +40,7 @@ final class SqlLedger implements AutoCloseable {
     private String balance = "balance";
     private int widenings;
     private long commits;
+    private int swaps;
 
     private interface Reading {
         void run(Reader reader) throws SQLException;
@@ -49,6 +52,7 @@ final class SqlLedger implements AutoCloseable {
         final CompletableFuture<Void> done;
         final Set<Long> seen = ConcurrentHashMap.newKeySet();
         volatile long last = -1;
+        volatile int lastVersion;
 
         Reader(String name, Reading reading) {
             this.name = name;
@@ -70,7 +74,16 @@ final class SqlLedger implements AutoCloseable {
 
         void check(List<String> rows) {
             long commit = rows.isEmpty() ? -1 : Long.parseLong(rows.getFirst().split("\\|", -1)[0]);
-            assertThat(rows).as("%s at commit %d", name, commit).isEqualTo(expected.getOrDefault(commit, List.of()));
+            int version = rows.isEmpty()
+                    ? lastVersion
+                    : Integer.parseInt(rows.getFirst().split("\\|", -1)[2]) / 1000;
+            assertThat(rows)
+                    .as("%s at commit %d", name, commit)
+                    .isEqualTo(expected.getOrDefault(commit, List.of()).stream()
+                            .map(row -> inVersion(row, version))
+                            .toList());
+            assertThat(version).as("the versions of %s", name).isGreaterThanOrEqualTo(lastVersion);
+            lastVersion = version;
             assertThat(commit).as("the order of %s", name).isGreaterThanOrEqualTo(last);
             seen.add(commit);
             last = commit;
@@ -79,6 +92,7 @@ final class SqlLedger implements AutoCloseable {
 
     SqlLedger(SqlShop shop, SqlConnection sql, int port, int partitions) throws SQLException {
         this.shop = shop;
+        this.port = port;
         shop.source.run("""
             CREATE TABLE clock (id int PRIMARY KEY, n bigint NOT NULL); INSERT INTO clock VALUES (1, 0);
             CREATE TABLE branches (id int PRIMARY KEY, region text NOT NULL);
@@ -101,6 +115,12 @@ final class SqlLedger implements AutoCloseable {
                 reader -> poll(
                         reader, postgres, "reports?user=postgres", "SELECT n, region, accounts, total FROM stamped")));
         readers.add(new Reader("a subscription", reader -> subscribe(reader, port)));
+    }
+
+    private static String inVersion(String row, int version) {
+        String[] values = row.split("\\|", -1);
+        values[2] = Integer.toString(Integer.parseInt(values[2]) + 1000 * version);
+        return String.join("|", values);
     }
 
     private void poll(Reader reader, int port, String database, String query) throws SQLException {
@@ -141,7 +161,38 @@ final class SqlLedger implements AutoCloseable {
 
     /** Commits transactions, of which one changes the schema. */
     void run(Random random, int transactions) throws SQLException {
-        int migration = random.nextInt(transactions);
+        run(random, transactions, random.nextInt(transactions));
+    }
+
+    /** Commits transactions that leave the schema alone. */
+    void transact(Random random, int transactions) throws SQLException {
+        run(random, transactions, -1);
+    }
+
+    /** Starts to replace the view that all readers depend on. */
+    void beginSwap(SqlConnection sql) throws SQLException {
+        if (swaps++ == 0) {
+            String both =
+                    "SELECT n, region, s.accounts, s.total + t.accounts - s.accounts FROM stamped s FULL JOIN totals t USING (region)";
+            readers.add(
+                    new Reader("a view and its dependent", reader -> poll(reader, port, "millrace?user=test", both)));
+        }
+        sql.run("FLUSH");
+        sql.run("CREATE OR REPLACE MATERIALIZED VIEW totals WITH (wait = false) AS "
+                + TOTALS.replace("count(*)", "count(*) + " + 1000 * swaps)
+                        .replace("ledger.accounts", "ledger." + table)
+                        .replace("balance", balance));
+    }
+
+    /** Commits transactions until the new version has taken over, and is about to write or has written. */
+    void transactUntilSwitch(SqlConnection sql, Random random) throws SQLException {
+        while (!sql.run("SHOW CREATE MATERIALIZED VIEW totals").getFirst().contains("+ " + 1000 * swaps)) {
+            assertThat(sql.run("SHOW MATERIALIZED VIEWS")).noneMatch(row -> row.contains("replacement failed"));
+            transact(random, 1);
+        }
+    }
+
+    private void run(Random random, int transactions, int migration) throws SQLException {
         for (int i = 0; i < transactions; i++) {
             shop.source.run("BEGIN; UPDATE clock SET n = " + ++commits);
             change(random);
@@ -203,7 +254,7 @@ final class SqlLedger implements AutoCloseable {
             node.await(
                     reader.name + " at commit " + commits,
                     SqlConnection.LIMIT,
-                    () -> reader.last == commits || reader.done.isDone());
+                    () -> (reader.last == commits && reader.lastVersion == swaps) || reader.done.isDone());
             reader.done.getNow(null);
         }
         return readers.stream().mapToInt(reader -> reader.seen.size()).sum();

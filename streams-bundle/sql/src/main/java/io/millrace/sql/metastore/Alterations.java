@@ -1,0 +1,50 @@
+package io.millrace.sql.metastore;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What statements have changed about an object since it was created. The names of its components are stored.
+ *
+ * @param worker      null while {@link CatalogEntry#workerName} follows from its name
+ * @param resource    null while {@link CatalogEntry#resource} follows from its name
+ * @param replacement null unless one is under way, or has failed
+ * @param widths      by topic, the number of columns that it sees of a view that has gained more
+ */
+public record Alterations(
+        String worker, String resource, boolean paused, Replacement replacement, Map<String, Integer> widths) {
+
+    public static final Alterations NONE = new Alterations(null, null, false, null, Map.of());
+
+    /** Tells Jackson what not to store. */
+    public static final class Omitted {
+        @Override
+        public boolean equals(Object value) {
+            return NONE.equals(value);
+        }
+
+        @Override
+        public int hashCode() {
+            return NONE.hashCode();
+        }
+    }
+
+    public Alterations withNames(String newWorker, String newResource) {
+        return new Alterations(newWorker, newResource, paused, replacement, widths);
+    }
+
+    public Alterations withPaused(boolean nowPaused) {
+        return new Alterations(worker, resource, nowPaused, replacement, widths);
+    }
+
+    public Alterations with(Replacement newReplacement) {
+        return new Alterations(worker, resource, paused, newReplacement, widths);
+    }
+
+    /** An earlier width stays. */
+    Alterations withWidth(String topic, int width) {
+        Map<String, Integer> all = new TreeMap<>(widths);
+        all.putIfAbsent(topic, width);
+        return new Alterations(worker, resource, paused, replacement, all);
+    }
+}
