@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -40,6 +41,8 @@ final class OffsetFetch implements Handler {
     }
 
     private static final long NONE = OffsetFetchResponse.INVALID_OFFSET;
+    /** The job of a SQL view commits its last error with each offset, and that may quote a row of any of its inputs. */
+    private static final Pattern SQL_JOB = Pattern.compile("sql-\\w+-[0-9a-f]{8}(-r\\d+)?");
 
     @Override
     public Answer handle(Call call) {
@@ -55,7 +58,11 @@ final class OffsetFetch implements Handler {
             }
             Shard<GroupShard> shard = groups.shards().of(asked.groupId());
             read.add(shard);
-            response.groups().add(shard.run((state, _) -> fetch(state, call, asked, request.requireStable())));
+            OffsetFetchResponseGroup fetched = shard.run((state, _) -> fetch(state, call, asked, request.requireStable()));
+            if (SQL_JOB.matcher(asked.groupId()).matches() && !call.may(AclOperation.DESCRIBE, ResourceType.TOPIC, asked.groupId() + "-0-changelog")) {
+                fetched.topics().forEach(topic -> topic.partitions().forEach(partition -> partition.setMetadata("")));
+            }
+            response.groups().add(fetched);
         }
         return () -> {
             // What is told must not be lost afterwards.

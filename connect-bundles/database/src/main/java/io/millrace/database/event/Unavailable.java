@@ -21,6 +21,10 @@ public final class Unavailable {
     public static final String DEFAULT = "__debezium_unavailable_value";
     public static final String DEFAULT_BASE64 = Base64.getEncoder().encodeToString(DEFAULT.getBytes(StandardCharsets.UTF_8));
 
+    /** For rows that are not change events, in which every value stands for itself. */
+    public static final Unavailable NEVER = new Unavailable();
+
+    /** Null for {@link #NEVER}. */
     private final byte[] bytes;
     private final String text;
     private final Set<String> texts;
@@ -36,8 +40,14 @@ public final class Unavailable {
         texts.forEach(form -> lengths.set(form.length()));
     }
 
+    private Unavailable() {
+        bytes = null;
+        text = null;
+        texts = Set.of();
+    }
+
     public boolean is(Object value) {
-        return switch (value) {
+        return bytes != null && switch (value) {
             case String given -> lengths.get(given.length()) && texts.contains(given);
             case Number _ -> false;
             case byte[] given -> Arrays.equals(given, bytes);

@@ -12,9 +12,13 @@ public record TableName(String schema, String name) {
         return identifier.matches("[a-z_][a-z0-9_]*") ? identifier : Engine.POSTGRESQL.quote(identifier);
     }
 
-    /** A regular expression for only this name in Debezium's lists, which split at commas and ignore case. */
+    /** A regular expression for only this name in Debezium's lists, which split at commas, trim and ignore case. */
     public String pattern() {
-        return "(?-i)" + toString().replaceAll("([^\\p{L}\\p{N}_])", "\\\\$1");
+        String pattern = "(?-i)" + toString().replaceAll("([^\\p{L}\\p{N}_])", "\\\\$1");
+        int last = pattern.length() - 1;
+        return pattern.charAt(last) > ' '
+                ? pattern
+                : pattern.substring(0, last) + "x%02x".formatted((int) pattern.charAt(last));
     }
 
     @Override

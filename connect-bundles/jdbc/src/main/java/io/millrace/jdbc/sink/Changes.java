@@ -54,7 +54,7 @@ final class Changes {
         this.dialect = dialect;
         this.tables = new Tables(config, dialect);
         this.mode = config.insertMode();
-        this.unavailable = new Unavailable(config.getString("unavailable.value.placeholder"));
+        this.unavailable = config.unavailable();
         this.reader = new RowReader(config, unavailable);
     }
 

@@ -172,6 +172,22 @@ public final class SinkConfig extends AbstractConfig {
         super(DEFINITION, properties, false);
     }
 
+    /** The connector of a SQL sink writes the rows of a view, under a name that SQL has already resolved. */
+    private boolean isOfSqlSink() {
+        return originals().containsKey("millrace.owner");
+    }
+
+    Unavailable unavailable() {
+        return isOfSqlSink() ? Unavailable.NEVER : new Unavailable(getString("unavailable.value.placeholder"));
+    }
+
+    /** Kafka trims settings, but the name of a table may end in a space. */
+    String tableNameFormat() {
+        return isOfSqlSink() && originals().get("table.name.format") instanceof String exact
+                ? exact
+                : getString("table.name.format");
+    }
+
     InsertMode insertMode() {
         return InsertMode.valueOf(getString("insert.mode").toUpperCase(Locale.ROOT));
     }

@@ -1,6 +1,5 @@
 package io.millrace.jdbc.sink;
 
-import io.millrace.database.event.Unavailable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -30,8 +29,8 @@ final class Tables {
     Tables(SinkConfig config, Dialect dialect) {
         this.dialect = dialect;
         schemas = new SchemaEvolver(dialect, config.insertMode() != SinkConfig.InsertMode.UPDATE && config.getList("fields.whitelist").isEmpty(),
-                new Unavailable(config.getString("unavailable.value.placeholder")));
-        format = config.getString("table.name.format");
+                config.unavailable());
+        format = config.tableNameFormat();
         creates = config.getBoolean("auto.create");
         evolves = config.getBoolean("auto.evolve");
         exactlyOnce = config.isExactlyOnce();

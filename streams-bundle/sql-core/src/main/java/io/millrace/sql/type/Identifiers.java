@@ -58,6 +58,15 @@ public final class Identifiers {
         return parts;
     }
 
+    /** Escapes the control characters of a name, with which it could forge a line of a log. */
+    public static String printable(String name) {
+        StringBuilder text = new StringBuilder();
+        name.chars()
+                .forEach(unit -> text.append(
+                        Character.isISOControl(unit) ? "\\x%02x".formatted(unit) : Character.toString(unit)));
+        return text.toString();
+    }
+
     /** Folds only the ASCII letters, as the C locale does. */
     public static String lowerCase(String text) {
         return shift(text, 'A', 'a');

@@ -27,14 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks the databases of sources and sinks, and keeps their connectors in line with them. Thread-safe. */
-final class DatabaseWatch {
+final class DatabaseWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseWatch.class);
     /** A single check can fail because a connector is restarting or moving. */
     private static final int MAX_FAILURES = 2;
 
     private final Resources resources;
     private final LocalRest rest;
-    /** By the id of the sink. */
+    private final SinkVerifier verifier;
+    /** By the id of the source or sink. */
     private final Map<String, Optional<String>> observations = new ConcurrentHashMap<>();
     /** Consecutive failed checks, by the same id. */
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
@@ -42,6 +43,7 @@ final class DatabaseWatch {
     DatabaseWatch(Resources resources) {
         this.resources = resources;
         this.rest = resources.rest;
+        this.verifier = new SinkVerifier(resources);
     }
 
     /** Keeps the last result if the database does not answer. */
@@ -49,7 +51,11 @@ final class DatabaseWatch {
         try {
             rest.get("connectors", entry.workerName(), "config").ifPresent(config -> {
                 if (entry.kind() == ObjectKind.SOURCE) {
-                    configure(entry, Map.of());
+                    Optional<String> denial = new SourceRights(resources).enforce(entry, config);
+                    observations.put(entry.id(), denial);
+                    if (denial.isEmpty()) {
+                        configure(entry, Map.of());
+                    }
                 } else {
                     observations.put(entry.id(), checkSink(entry, config));
                 }
@@ -98,7 +104,8 @@ final class DatabaseWatch {
         SinkDatabase target = SinkDatabase.ofConnector(config, resources::resolve);
         String oid = target.oid();
         if (oid != null && oid.equals(config.path(Database.TABLE_OIDS).asText(oid))) {
-            return Optional.empty();
+            verifier.offer(sink, config);
+            return verifier.problem(sink);
         }
         RowFormat format = sink.dataflow().output();
         String lost = "its table was dropped or replaced";
@@ -121,6 +128,12 @@ final class DatabaseWatch {
         List<String> ids = Exprs.map(catalog.all(), CatalogEntry::id);
         observations.keySet().retainAll(ids);
         failures.keySet().retainAll(ids);
+        verifier.forgetAllExcept(ids);
+    }
+
+    /** Returns why a source is stopped for lack of its creator's rights. */
+    Optional<String> denial(CatalogEntry entry) {
+        return entry.isDatabaseSource() ? observations.getOrDefault(entry.id(), Optional.empty()) : Optional.empty();
     }
 
     Optional<String> problem(CatalogEntry entry) {
@@ -143,5 +156,10 @@ final class DatabaseWatch {
     boolean isAboutOneTable(CatalogEntry source, String problem) {
         return source.isDatabaseSource()
                 && problem(source).filter(problem::equals).isPresent();
+    }
+
+    @Override
+    public void close() {
+        verifier.close();
     }
 }

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
@@ -71,9 +72,10 @@ final class HealthMonitor implements AutoCloseable {
                 }
             }
             resources.rebuilds.run();
-            for (CatalogEntry entry : resources.catalog.read().all()) {
+            Catalog catalog = resources.catalog.read();
+            for (CatalogEntry entry : catalog.withInputs(catalog.all())) {
                 if (entry.hasConnector() || entry.dataflow() != null) {
-                    statuses.put(entry.id(), ObjectStatus.read(resources, entry));
+                    statuses.put(entry.id(), status(catalog, entry, _ -> true));
                 }
             }
             forgetAllExcept(resources.catalog.read());
@@ -81,6 +83,25 @@ final class HealthMonitor implements AutoCloseable {
         } catch (RuntimeException | OutOfMemoryError e) {
             failure = Secrets.mask("cannot check the sources, views and sinks: " + e.getMessage());
         }
+    }
+
+    /** Returns the object's status now. It is WAITING if the last round found an input stopped, and that still is. */
+    ObjectStatus status(CatalogEntry entry) {
+        return status(resources.catalog.read(), entry, input -> status(input).isStopped());
+    }
+
+    private ObjectStatus status(Catalog catalog, CatalogEntry entry, Predicate<CatalogEntry> isStillStopped) {
+        ObjectStatus own = ObjectStatus.read(resources, entry);
+        if (entry.dataflow() == null || !own.isRunning()) {
+            return own;
+        }
+        return statuses.values().stream()
+                .filter(ObjectStatus::isStopped)
+                .flatMap(last -> catalog.current(last.entry()).stream())
+                .filter(input -> entry.dependsOn(input) && isStillStopped.test(input))
+                .findFirst()
+                .map(own::waitingFor)
+                .orElse(own);
     }
 
     void forgetAllExcept(Catalog catalog) {
@@ -143,5 +164,6 @@ final class HealthMonitor implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
+        resources.databases.close();
     }
 }

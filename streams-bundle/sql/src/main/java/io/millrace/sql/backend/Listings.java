@@ -145,7 +145,7 @@ record Listings(Resources resources, Permissions permissions) {
     }
 
     private Object[] jobRow(CatalogEntry entry) {
-        ObjectStatus status = ObjectStatus.read(resources, entry);
+        ObjectStatus status = resources.health.status(entry);
         return new Object[] {
             entry.name().toString(),
             status.state(),

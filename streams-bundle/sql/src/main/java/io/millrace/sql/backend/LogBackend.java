@@ -128,11 +128,7 @@ final class LogBackend implements Backend {
         Relation relation = subscribe.relation();
         beginScans(Set.of(relation.name()), execution);
         return new Subscription(
-                resources,
-                permissions,
-                open(relation, relation.visibleColumns(), List.of(), execution),
-                subscribe,
-                execution);
+                resources, open(relation, relation.visibleColumns(), List.of(), execution), subscribe, execution);
     }
 
     @Override

@@ -58,6 +58,7 @@ record ObjectStatus(
                 .problem(entry)
                 .filter(_ -> entry.dataflow() != null || ofPart.isEmpty())
                 .orElse(ofPart);
+        problem = resources.databases.denial(entry).orElse(problem);
         if (problem.isEmpty() && resources.databases.isUnchecked(entry)) {
             problem = "its database cannot be checked; the node's log has the reason";
         }
@@ -111,6 +112,22 @@ record ObjectStatus(
             first = reader.next(end, new Cancellation());
         }
         return first == null ? 0 : Math.max(1, end - (marked ? 2 : 1) - first.offset());
+    }
+
+    /** Returns the status of an object that runs, but gets nothing from one of its inputs. */
+    ObjectStatus waitingFor(CatalogEntry input) {
+        return new ObjectStatus(
+                entry,
+                "WAITING",
+                lag,
+                rows,
+                jobError,
+                connectorError,
+                problem.isEmpty() ? "its input, " + input.describe() + ", does not advance" : problem);
+    }
+
+    boolean isRunning() {
+        return state.equals(RUNNING);
     }
 
     boolean isStopped() {

@@ -87,7 +87,9 @@ final class Resources implements Host, AutoCloseable {
         String output = job.dataflow().output().topic();
         try {
             job.dataflow().topics().forEach(topic -> creator.require(Permissions.Action.READ, topic));
-            if (!output.equals(job.name().replaceFirst("-r\\d+$", "") + "-output")) {
+            if (output.equals(job.name().replaceFirst("-r\\d+$", "") + "-output")) {
+                creator.requireConnectors();
+            } else {
                 creator.require(Permissions.Action.WRITE, output);
             }
         } catch (SqlException e) {

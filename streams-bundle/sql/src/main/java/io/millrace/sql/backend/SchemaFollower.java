@@ -6,6 +6,7 @@ import io.millrace.sql.source.SchemaChanges;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.source.TableLayout;
+import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,10 +94,12 @@ final class SchemaFollower {
     }
 
     private static void log(RelationName name, SourceTable table) {
+        String printable = Identifiers.printable(name.toString());
         switch (table.phase()) {
-            case ALTERED -> LOG.info("following a schema change of table {}", name);
-            case STALE -> LOG.info("following a schema change of table {} with a new snapshot", name);
-            case STOPPED -> LOG.warn("{}", table.stopReason(name).orElseThrow());
+            case ALTERED -> LOG.info("following a schema change of table {}", printable);
+            case STALE -> LOG.info("following a schema change of table {} with a new snapshot", printable);
+            case STOPPED ->
+                LOG.warn("{}", Identifiers.printable(table.stopReason(name).orElseThrow()));
             case CURRENT, SNAPSHOT -> {}
         }
     }

@@ -79,6 +79,9 @@ record SourceCreation(Resources resources, Permissions permissions, Relations re
                 "false",
                 SourceCompactor.HISTORY,
                 Long.toString(history)));
+        if (permissions.identity() != null) {
+            parts.connector.put(SourceRights.CREATOR, permissions.identity().login());
+        }
         if (create.url().contains("${")) {
             parts.connector.put(CaptureOwner.URL_HAS_VARIABLES, "true");
         }

@@ -8,7 +8,6 @@ import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.epoch.Timeline;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Node;
-import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -54,12 +53,7 @@ final class Subscription implements Cursor {
     private boolean changed = true;
     private long checkedAt = System.nanoTime();
 
-    Subscription(
-            Resources resources,
-            Permissions permissions,
-            TopicScan scan,
-            Command.Subscribe command,
-            Execution execution) {
+    Subscription(Resources resources, TopicScan scan, Command.Subscribe command, Execution execution) {
         this.resources = resources;
         this.topic = scan.target.format().topic();
         this.topicId = resources.topics.id(topic);

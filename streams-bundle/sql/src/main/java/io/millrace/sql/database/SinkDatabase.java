@@ -37,7 +37,7 @@ public record SinkDatabase(Database database, String schema, String table) {
                 name.substring(dot + 1));
     }
 
-    private String quoted() {
+    String quoted() {
         return quote(schema) + "." + quote(table);
     }
 

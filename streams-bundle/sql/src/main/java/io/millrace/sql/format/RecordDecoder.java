@@ -65,6 +65,9 @@ public final class RecordDecoder {
     private final JsonMembers event = new JsonMembers(List.of("before", "after", "op"));
     private byte[] typesHeader;
     private boolean redundant;
+    /** Whether the event is of a snapshot, which omits no value, so that a placeholder stands for itself. */
+    private boolean complete;
+
     private Map<String, String> exactValues = Map.of();
 
     /** The JSON that is being read. */
@@ -118,11 +121,13 @@ public final class RecordDecoder {
                     return new Change.Superseded();
                 }
                 event.scan(json, start, end);
-                if (event.start(OPERATION) >= 0
-                        && event.end(OPERATION) - event.start(OPERATION) == 3
-                        && json[event.start(OPERATION) + 1] == 't') {
+                if (isOperation('t')) {
                     return new Change.Truncate();
                 }
+                complete = guard != null
+                        && !isKeyless()
+                        && isOperation('r')
+                        && SchemaGuard.originalOffset(record) == record.offset();
                 if (isKeyless()) {
                     Change added = copy(record, AFTER);
                     exactValues = Map.of();
@@ -145,6 +150,12 @@ public final class RecordDecoder {
             }
             throw e instanceof SqlException unreadable ? located(record, unreadable) : e;
         }
+    }
+
+    private boolean isOperation(char letter) {
+        return event.start(OPERATION) >= 0
+                && event.end(OPERATION) - event.start(OPERATION) == 3
+                && json[event.start(OPERATION) + 1] == letter;
     }
 
     /** Whether it reads a database's table that has no key. */
@@ -332,14 +343,14 @@ public final class RecordDecoder {
         private Object value(int index, Record record) {
             int from = members.start(index);
             int to = members.end(index);
-            boolean isEvent = format.envelope() == TopicFormat.Envelope.DEBEZIUM;
+            boolean mayOmit = format.envelope() == TopicFormat.Envelope.DEBEZIUM && !complete;
             String exact = exactValues.isEmpty()
                     ? null
                     : exactValues.get(columns.get(index).name());
             if (exact != null) {
-                return isEvent && exact.equals(Unavailable.DEFAULT) ? UNCHANGED : readers[index].parse(exact);
+                return mayOmit && exact.equals(Unavailable.DEFAULT) ? UNCHANGED : readers[index].parse(exact);
             }
-            if (isEvent
+            if (mayOmit
                     && from >= 0
                     && (Arrays.equals(json, from, to, TEXT_PLACEHOLDER, 0, TEXT_PLACEHOLDER.length)
                             || Arrays.equals(json, from, to, BYTES_PLACEHOLDER, 0, BYTES_PLACEHOLDER.length))) {

@@ -6,6 +6,7 @@ import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.platform.Topics;
+import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
 import java.util.List;
 import java.util.Locale;
@@ -165,6 +166,6 @@ public record CatalogEntry(
     }
 
     public String describe() {
-        return kind.keywords().toLowerCase(Locale.ROOT) + " " + name;
+        return kind.keywords().toLowerCase(Locale.ROOT) + " " + Identifiers.printable(name.toString());
     }
 }

@@ -44,11 +44,19 @@ public record LocalRest(Node node) {
 
     /** Makes a sink connector write all records again, with these changes of its settings. Can be repeated. */
     public void rewindConnector(String name, Supplier<Map<String, String>> whileStopped) {
-        call("PUT", null, "connectors", name, "stop");
+        stopConnector(name);
         if (!Node.eventually(() -> tryToResetOffsets(name))) {
             call("DELETE", null, "connectors", name, "offsets");
         }
         patchConnector(name, whileStopped.get());
+        resumeConnector(name);
+    }
+
+    public void stopConnector(String name) {
+        call("PUT", null, "connectors", name, "stop");
+    }
+
+    public void resumeConnector(String name) {
         call("PUT", null, "connectors", name, "resume");
     }
 

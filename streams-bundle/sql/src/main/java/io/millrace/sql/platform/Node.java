@@ -8,6 +8,7 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.streams.append.Producers;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,9 +52,13 @@ public final class Node implements AutoCloseable {
                         "the node is starting or stopping, or lacks the service " + type.getSimpleName()));
     }
 
+    public Path dataDirectory() {
+        return NodeConfig.of(context).data();
+    }
+
     /** False in a data directory of a release whose sources kept every change by default. */
     public boolean hasBoundedDefaults() {
-        return Files.exists(NodeConfig.of(context).data().resolve("defaults.properties"));
+        return Files.exists(dataDirectory().resolve("defaults.properties"));
     }
 
     public LocalLogs logs() {

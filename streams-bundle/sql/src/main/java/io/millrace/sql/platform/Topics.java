@@ -119,7 +119,8 @@ public record Topics(Node node) {
     /** Whether the name is that of a topic of the broker, Connect, the registry, the audit log or a view's state. */
     public boolean isReserved(String topic) {
         NodeConfig config = NodeConfig.of(node.context());
-        return topic.startsWith("_")
+        // An escaped name may begin with an underscore, too.
+        return topic.matches("_(?!u[0-9a-f]{4}).*")
                 || topic.matches("sql-\\w+-[0-9a-f]{8}-.*")
                 || PlatformTopics.of(node.require(Broker.class)).contains(topic)
                 || Stream.of("schemas.topic", "audit.log.topic")

@@ -71,9 +71,12 @@ public record RowEvent(long firstNeeded, long original, Bytes key, String json, 
 
     /** Whether it may lack a large value that its update has not changed. */
     boolean isPartial() {
-        return json.contains(Unavailable.DEFAULT)
+        boolean hasPlaceholder = json.contains(Unavailable.DEFAULT)
                 || json.contains(Unavailable.DEFAULT_BASE64)
                 || values.contains(Unavailable.DEFAULT);
+        // The connector's snapshots omit nothing.
+        return hasPlaceholder
+                && !(original == firstNeeded && tree().path("op").asText().equals("r"));
     }
 
     /** Takes the unchanged values from the row's previous event. */

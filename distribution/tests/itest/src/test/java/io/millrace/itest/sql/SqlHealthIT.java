@@ -131,6 +131,8 @@ class SqlHealthIT {
         }
         assertThat(sql.notices("TABLE db.customers")).doesNotContain("table db.t");
         assertThat(sql.notices("TABLE above")).contains("materialized view t0");
+        await(() -> shown("SINKS", "kept"), "kept|WAITING|");
+        await(this::findings, "sink kept: its input, materialized view t0, does not advance");
         assertThat(shop.reports.run("TABLE kept")).containsExactly("1|1");
         shop.reports.await("TABLE widened", List.of("1|2.0040"));
         sql.assertFails("FLUSH", "55000");
@@ -168,6 +170,25 @@ class SqlHealthIT {
         sql.run("INSERT INTO stock VALUES (3), (4), (5)");
         await(() -> shown("SINKS", "copied"), "|3|0|0|");
         sql.run("DROP TABLE stock CASCADE");
+    }
+
+    @Test
+    void aSinkRepairsItsOwnRowsAndReportsThoseOfOthers() throws Exception {
+        sql.run("""
+            CREATE TABLE prices (id int PRIMARY KEY, amount numeric(6, 2), rate real, at timestamptz, term interval, tags text[], more jsonb, code bytea, open bool, day date, note text);
+            INSERT INTO prices SELECT i, i * 1.5, 0.1, now(), '1 year -2 days 03:04', '{a,"b c",NULL}', '{"b": 1.0, "a": [null]}', 'x', true, 'infinity', NULL FROM generate_series(1, 3) i\
+            """);
+        sql.run("CREATE SINK priced FROM prices INTO '" + shop.url("reports") + "'");
+        String query = "SELECT id, amount FROM prices WHERE id < 4";
+        shop.reports.await(query, sql.run(query));
+
+        shop.reports.run("UPDATE prices SET amount = 0 WHERE id = 1; UPDATE prices SET id = 9 WHERE id = 2");
+        shop.reports.await(query, sql.run(query));
+        await(this::findings, "sink priced: its table has 1 rows that it did not write");
+        assertThat(shop.reports.run("DELETE FROM prices WHERE id = 9 RETURNING id"))
+                .hasSize(1);
+        await(() -> shown("SINKS", "priced"), "|0|0|0|null");
+        sql.run("DROP TABLE prices CASCADE");
     }
 
     @Test

@@ -55,6 +55,11 @@ final class SqlShop implements AutoCloseable {
         return "postgresql://postgres:" + PASSWORD + "@127.0.0.1:" + server.port() + "/" + database;
     }
 
+    /** Opens another session on the source database. */
+    SqlConnection connect() throws SQLException {
+        return SqlConnection.to(server, "shop");
+    }
+
     /** Runs the example up to its subscription. */
     void createPipeline(SqlConnection sql) throws SQLException {
         for (String statement : example.subList(0, 3)) {

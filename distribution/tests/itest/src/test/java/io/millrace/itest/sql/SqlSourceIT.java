@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.E2E)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SqlSourceIT {
+
+    private static final String PG_CLASS = "1259";
 
     private SqlShop shop;
     private Millrace node;
@@ -169,14 +173,7 @@ class SqlSourceIT {
         shop.source.run("DELETE FROM documents WHERE id = 1; ALTER TABLE documents ADD later int;"
                 + "UPDATE documents SET n = n + 1 WHERE id < 15;".repeat(100));
         sql.run("ALTER SOURCE db SET (history = '0 seconds')");
-        TopicPartition partition = new TopicPartition("db.public.documents", 0);
-        try (var consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", node.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
-            node.await(
-                    "compaction",
-                    SqlConnection.LIMIT,
-                    () -> consumer.beginningOffsets(List.of(partition)).get(partition) > 1000);
-        }
+        awaitCompaction("db.public.documents");
         shop.source.run("UPDATE documents SET n = -1 WHERE id IN (2, 20)");
         sql.run("CREATE MATERIALIZED VIEW newer AS " + query);
         assertExact("TABLE older", query);
@@ -217,6 +214,64 @@ class SqlSourceIT {
     }
 
     @Test
+    void theHistoryOfATableWithoutAKeyIsReplacedByASnapshot() throws Exception {
+        shop.source.run("""
+            CREATE TABLE hits (page int, n int); ALTER TABLE hits REPLICA IDENTITY FULL;
+            INSERT INTO hits SELECT i % 5, 0 FROM generate_series(1, 20) i\
+            """);
+        createSource("hits");
+        String query = "SELECT page, n, count(*) FROM db.hits GROUP BY 1, 2";
+        sql.run("CREATE MATERIALIZED VIEW older AS " + query);
+        shop.source.run("UPDATE hits SET n = n + 1 WHERE page > 0;".repeat(100));
+        sql.run("ALTER SOURCE db SET (history = '0 seconds')");
+        awaitCompaction("db.public.hits");
+        shop.source.run("DELETE FROM hits WHERE ctid = (SELECT min(ctid) FROM hits)");
+        sql.run("CREATE MATERIALIZED VIEW newer AS " + query);
+        assertExact("TABLE older", query);
+        assertExact("TABLE newer", query);
+        assertExact("TABLE db.hits");
+    }
+
+    @Test
+    void aSnapshotCompletesWhileVacuumFullWaitsForItsLocksOnTheCatalog() throws Exception {
+        shop.source.run("CREATE TABLE large (id int PRIMARY KEY)");
+        createSource("large");
+        // More rows than the connector buffers, so the snapshot must wait for it.
+        shop.source.run("INSERT INTO large SELECT generate_series(1, 30000)");
+        sql.run("FLUSH");
+        String waiting = "SELECT relation FROM pg_locks WHERE NOT granted";
+        try (SqlConnection gate = shop.connect();
+                SqlConnection maintenance = shop.connect();
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            String table = shop.source.run("SELECT 'large'::regclass::oid").getFirst();
+            gate.run("BEGIN; LOCK large");
+            Future<?> snapshot = threads.submit(() -> sql.run("ALTER SOURCE db REFRESH TABLE large"));
+            shop.source.await(
+                    "SELECT DISTINCT w.relation FROM pg_locks w JOIN pg_locks h USING (pid)"
+                            + " WHERE NOT w.granted AND h.relation = " + PG_CLASS,
+                    List.of(table));
+            shop.source.run(waiting);
+            Future<?> vacuum = threads.submit(() -> maintenance.run("VACUUM FULL pg_class"));
+            shop.source.await(waiting + " AND mode = 'AccessExclusiveLock'", List.of(PG_CLASS));
+            gate.run("COMMIT");
+            snapshot.get();
+            vacuum.get();
+        }
+        assertExact("SELECT count(*), sum(id) FROM db.large");
+    }
+
+    @Test
+    void oddNamesAndValuesArriveAsTheyAre() throws Exception {
+        String text = "__debezium_unavailable_value";
+        shop.source.run("CREATE TABLE \"padded \" (id int PRIMARY KEY, v text); INSERT INTO \"padded \" VALUES (1, '"
+                + text + "')");
+        createSource("customers");
+        sql.run("ALTER SOURCE db ADD TABLE \"padded \"");
+        sql.run("CREATE SINK \"<b>\" FROM db.\"padded \" INTO '" + shop.url("reports") + "'");
+        shop.reports.await("TABLE \"padded \"", List.of("1|" + text));
+    }
+
+    @Test
     void aTableWhosePoliciesHideRowsIsRejected() throws Exception {
         shop.source.run("""
      CREATE ROLE tenant LOGIN REPLICATION; GRANT CREATE ON DATABASE shop TO tenant;
@@ -233,12 +288,28 @@ class SqlSourceIT {
     }
 
     @Test
-    void aPublicationThatLeavesChangesOutIsAFinding() throws Exception {
+    void aPublicationThatLeavesChangesOutIsAFindingOrIsMadeUpFor() throws Exception {
         createSource("customers");
         assertExact("TABLE db.customers");
-        shop.source.run("ALTER PUBLICATION "
-                + shop.source.run("SELECT pubname FROM pg_publication").getFirst() + " SET (publish = 'insert')");
+        String publish = "ALTER PUBLICATION "
+                + shop.source.run("SELECT pubname FROM pg_publication").getFirst() + " SET (publish = '%s');";
+        shop.source.run(publish.formatted("insert"));
+        shop.source.run("DELETE FROM customers WHERE id = 2");
+        shop.source.run(publish.formatted("insert, update, delete, truncate"));
+        sql.await("TABLE db.customers", shop.source.run("TABLE customers"));
+        shop.source.run(publish.formatted("insert"));
         node.await("the finding", SqlConnection.LIMIT, () -> findings().contains("leaves changes out"));
+    }
+
+    private void awaitCompaction(String topic) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (var consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", node.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
+            node.await(
+                    "compaction",
+                    SqlConnection.LIMIT,
+                    () -> consumer.beginningOffsets(List.of(partition)).get(partition) > 1000);
+        }
     }
 
     private String findings() {
