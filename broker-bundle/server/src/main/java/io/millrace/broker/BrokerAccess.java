@@ -33,6 +33,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.scram.ScramCredential;
 
 /**
  * Authenticates and authorizes callers of the node's other interfaces, such as REST, with the broker's users and ACLs.
@@ -48,12 +49,51 @@ record BrokerAccess(Security security, ClusterMetadata metadata, Quotas quotas) 
 
     @Override
     public Optional<String> logIn(String user, String password, String host) {
+        return logIn(user, password, host, "REST");
+    }
+
+    @Override
+    public Optional<String> logIn(String user, String password, String host, String endpoint) {
         if (security.users().verifyPassword(user, password.toCharArray())) {
             return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString());
         }
-        Audit.log(
-                user, host, false, "log in at REST", security.users().exists(user) ? "wrong password" : "unknown user");
+        auditFailedLogin(user, host, endpoint);
         return Optional.empty();
+    }
+
+    private void auditFailedLogin(String user, String host, String endpoint) {
+        Audit.log(
+                user,
+                host,
+                false,
+                "log in at " + endpoint,
+                security.users().exists(user) ? "wrong password" : "unknown user");
+    }
+
+    @Override
+    public ScramVerifier scram(String user) {
+        ScramCredential credential = security.users().sha256CredentialOrDecoy(user);
+        return new ScramVerifier() {
+            @Override
+            public byte[] salt() {
+                return credential.salt().clone();
+            }
+
+            @Override
+            public int iterations() {
+                return credential.iterations();
+            }
+
+            @Override
+            public Optional<byte[]> verify(byte[] authMessage, byte[] clientProof) {
+                return Users.verifyProof(credential, authMessage, clientProof);
+            }
+
+            @Override
+            public void auditFailure(String host, String endpoint) {
+                auditFailedLogin(user, host, endpoint);
+            }
+        };
     }
 
     @Override

@@ -174,6 +174,24 @@ public final class Users {
         }
     }
 
+    public ScramCredential sha256CredentialOrDecoy(String user) {
+        return credentialOrDecoy(ScramMechanism.SCRAM_SHA_256, user);
+    }
+
+    /** Checks the proof of a SCRAM-SHA-256 client. Returns the server's signature; empty if the proof is wrong. */
+    public static Optional<byte[]> verifyProof(ScramCredential credential, byte[] authMessage, byte[] proof) {
+        try {
+            ScramFormatter formatter = new ScramFormatter(ScramMechanism.SCRAM_SHA_256);
+            byte[] signature = formatter.hmac(credential.storedKey(), authMessage);
+            return proof.length == signature.length
+                            && MessageDigest.isEqual(formatter.storedKey(signature, proof), credential.storedKey())
+                    ? Optional.of(formatter.hmac(credential.serverKey(), authMessage))
+                    : Optional.empty();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private boolean isCached(String user, ScramCredential credential, byte[] digest) {
         synchronized (verified) {
             VerifiedPassword last = verified.get(user);

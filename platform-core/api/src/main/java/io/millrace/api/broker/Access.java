@@ -32,6 +32,20 @@ public interface Access {
         FETCH
     }
 
+    /** Checks a client's proof of one user's password by SCRAM-SHA-256 (RFC 5802), and reveals no key. */
+    interface ScramVerifier {
+
+        byte[] salt();
+
+        int iterations();
+
+        /** Returns the server's signature; empty if the proof is wrong. */
+        Optional<byte[]> verify(byte[] authMessage, byte[] clientProof);
+
+        /** Records a failed login in the audit log. */
+        void auditFailure(String host, String endpoint);
+    }
+
     /** Whether the node is secured, so that clients must authenticate. An unsecured node allows everything. */
     boolean isClosed();
 
@@ -42,6 +56,16 @@ public interface Access {
      * @return the principal, such as {@code User:ann}; empty if the user does not exist or the password is wrong
      */
     Optional<String> logIn(String user, String password, String host);
+
+    /** @param endpoint where the client logs in, for the audit log, such as {@code SQL} */
+    default Optional<String> logIn(String user, String password, String host, String endpoint) {
+        return logIn(user, password, host);
+    }
+
+    /** For a user without such a credential, returns a decoy that accepts no proof. */
+    default ScramVerifier scram(String user) {
+        throw new UnsupportedOperationException("SCRAM");
+    }
 
     /**
      * Authenticates a user by an OAuth token from the identity provider that Kafka clients use.

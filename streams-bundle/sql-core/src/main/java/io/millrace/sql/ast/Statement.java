@@ -11,7 +11,10 @@ public sealed interface Statement {
     /** A statement that changes data or the catalog. */
     sealed interface Change extends Statement {}
 
-    /** A statement that concerns only the session. */
+    /** A change that a transaction block can roll back. */
+    sealed interface RowChange extends Change {}
+
+    /** A statement that the session executes itself. */
     sealed interface Control extends Statement {}
 
     record Select(Query query) implements Statement {}
@@ -102,7 +105,7 @@ public sealed interface Statement {
     /** @param query null for DEFAULT VALUES */
     record Insert(
             From.Table table, List<String> columns, Query query, OnConflict onConflict, List<Query.Item> returning)
-            implements Change {}
+            implements RowChange {}
 
     /** @param assignments none for DO NOTHING */
     record OnConflict(
@@ -113,9 +116,10 @@ public sealed interface Statement {
             int position) {}
 
     record Update(From.Table table, Map<String, Expression> assignments, Expression where, List<Query.Item> returning)
-            implements Change {}
+            implements RowChange {}
 
-    record Delete(From.Table table, Expression where, boolean truncate, List<Query.Item> returning) implements Change {}
+    record Delete(From.Table table, Expression where, boolean truncate, List<Query.Item> returning)
+            implements RowChange {}
 
     record Flush() implements Statement {}
 
@@ -133,16 +137,40 @@ public sealed interface Statement {
     /**
      * @param name  null for all settings
      * @param value null for the default
+     * @param local whether the value lasts only until the end of the transaction
      */
-    record SetSetting(String name, String value, String tag) implements Control {}
+    record SetSetting(String name, String value, boolean local, String tag) implements Control {}
+
+    record DiscardAll() implements Control {}
+
+    record Prepare(String name, List<SqlType> types, Statement statement, String text) implements Control {}
+
+    record Execute(String name, List<Expression> arguments) implements Control {}
 
     /** @param name null for all prepared statements */
     record Deallocate(String name) implements Control {}
 
-    record Begin() implements Control {}
+    /** @param length that of the statement's text */
+    record DeclareCursor(String name, boolean binary, boolean hold, Statement query, int length) implements Control {}
 
-    /** Sets a transaction mode that is in force anyway. */
-    record SetTransaction() implements Control {}
+    record Fetch(String cursor, long count, boolean move) implements Control {}
+
+    /** @param name null for all cursors */
+    record CloseCursor(String name) implements Control {}
+
+    record CopyOut(Statement query, Map<String, List<String>> options) implements Control {}
+
+    /** @param readOnly "on" or "off" */
+    record Begin(String readOnly, String tag) implements Control {}
+
+    /** @param readOnly "on" or "off" */
+    record SetTransaction(String readOnly) implements Control {}
+
+    record Savepoint(String name) implements Control {}
+
+    record Release(String name) implements Control {}
+
+    record RollbackTo(String name) implements Control {}
 
     record EndTransaction(boolean commit) implements Control {}
 }

@@ -13,11 +13,26 @@ public final class Cancellation {
     private static final long CONDITION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final List<Runnable> listeners = new ArrayList<>();
+    private final Runnable checkpoint;
     private volatile String reason;
     /** Null until there is one, so that other statements never read the clock. */
     private volatile Map<Object, Runnable> conditions;
 
     private volatile long checkedAt;
+
+    public Cancellation() {
+        this(() -> {});
+    }
+
+    /** @param checkpoint runs in each {@link #check}, and may pause a statement that has used its share of the CPU */
+    public Cancellation(Runnable checkpoint) {
+        this.checkpoint = checkpoint;
+    }
+
+    /** Cancels another statement when this one is cancelled, for the same reason. */
+    public void forwardTo(Cancellation other) {
+        onCancel(() -> other.cancel(reason));
+    }
 
     public void cancel() {
         cancel("canceling statement due to user request");
@@ -42,6 +57,7 @@ public final class Cancellation {
 
     /** @throws SqlException if the statement is cancelled */
     public void check() {
+        checkpoint.run();
         if (reason != null) {
             throw SqlState.QUERY_CANCELED.error(reason);
         }

@@ -6,6 +6,7 @@ import io.millrace.api.http.HttpResource;
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.exec.MemoryPool;
 import io.millrace.sql.rest.SqlResource;
+import io.millrace.sql.session.Sessions;
 import io.millrace.sql.session.SqlLimits;
 import io.millrace.sql.wire.Authenticator;
 import io.millrace.sql.wire.SqlServer;
@@ -23,6 +24,7 @@ public final class SqlEndpoints implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlEndpoints.class);
     private static final String LISTEN = "sql.listen";
+    private static final String AUTHENTICATION = "sql.authentication";
     private static final String MEMORY = "sql.query.memory.bytes";
 
     private final SqlResource resource;
@@ -33,8 +35,9 @@ public final class SqlEndpoints implements AutoCloseable {
     public SqlEndpoints(BundleContext context, Backend.Factory backends) throws IOException {
         NodeConfig config = NodeConfig.of(context);
         ServiceReference<Access> reference = context.getServiceReference(Access.class);
-        Authenticator authenticator =
-                reference == null ? Authenticator.NONE : Authenticator.of(context.getService(reference));
+        Authenticator authenticator = reference == null
+                ? Authenticator.NONE
+                : Authenticator.of(context.getService(reference), method(config));
         long memory = Math.min(
                 positive(config, MEMORY),
                 config.givenKeys().contains(MEMORY)
@@ -43,12 +46,22 @@ public final class SqlEndpoints implements AutoCloseable {
         SqlLimits limits = new SqlLimits(
                 (int) positive(config, "sql.max.connections"),
                 (int) positive(config, "sql.max.statement.bytes"),
-                new MemoryPool(memory));
+                new MemoryPool(memory),
+                Runtime.getRuntime().availableProcessors()
+                        * Math.min(100, positive(config, "sql.query.cpu.percent"))
+                        / 100.0,
+                new SqlLimits.PerUser(
+                        (int) limit(config, "sql.max.connections.per.user"),
+                        limit(config, "sql.query.memory.per.user.bytes")),
+                new SqlLimits.Timeouts(
+                        limit(config, "sql.statement.timeout.ms"),
+                        limit(config, "sql.idle.session.timeout.ms"),
+                        limit(config, "sql.idle.in.transaction.timeout.ms")));
+        Sessions sessions = new Sessions(backends, limits);
         boolean given = config.givenKeys().contains(LISTEN);
         // Without a broker there are no users, and an open port could bypass the authentication of the REST API.
-        server =
-                reference == null && !given ? null : listen(config.get(LISTEN), given, authenticator, backends, limits);
-        resource = new SqlResource(backends, limits, authenticator::credentialVersion);
+        server = reference == null && !given ? null : listen(config.get(LISTEN), given, authenticator, sessions);
+        resource = new SqlResource(sessions, authenticator::credentialVersion);
         context.registerService(HttpResource.class, resource, null);
     }
 
@@ -59,9 +72,26 @@ public final class SqlEndpoints implements AutoCloseable {
         return config.getLong(key);
     }
 
+    private static long limit(NodeConfig config, String key) {
+        if (config.getLong(key) < 0) {
+            throw new IllegalArgumentException(key + "=" + config.get(key) + " must be positive, or 0 for no limit");
+        }
+        return config.getLong(key);
+    }
+
+    private static Authenticator.Method method(NodeConfig config) {
+        return switch (config.get(AUTHENTICATION)) {
+            case "auto" -> Authenticator.Method.AUTO;
+            case "password" -> Authenticator.Method.PASSWORD;
+            case "scram-sha-256" -> Authenticator.Method.SCRAM_SHA_256;
+            default ->
+                throw new IllegalArgumentException(
+                        AUTHENTICATION + "=" + config.get(AUTHENTICATION) + " must be auto, password or scram-sha-256");
+        };
+    }
+
     /** Returns null if the value is empty, or if it is the default and its port is taken. */
-    static SqlServer listen(
-            String value, boolean given, Authenticator authenticator, Backend.Factory backends, SqlLimits limits)
+    static SqlServer listen(String value, boolean given, Authenticator authenticator, Sessions sessions)
             throws IOException {
         if (value.isEmpty()) {
             return null;
@@ -81,7 +111,7 @@ public final class SqlEndpoints implements AutoCloseable {
                     + " secure', or use a loopback address");
         }
         try {
-            SqlServer started = SqlServer.start(address, authenticator, backends, limits);
+            SqlServer started = SqlServer.start(address, authenticator, sessions);
             LOG.info("SQL for PostgreSQL clients at {}:{}", value.substring(0, value.lastIndexOf(':')), started.port());
             return started;
         } catch (IOException e) {

@@ -37,5 +37,8 @@ public interface SessionInfo {
     /** @param value null for the default */
     void set(String name, String value, boolean untilTransactionEnds);
 
+    /** Cancels the statement of a session, or ends the session. Returns false if there is no such session. */
+    boolean stopSession(long processId, boolean terminate);
+
     CatalogInfo catalog();
 }

@@ -42,6 +42,10 @@ final class SystemFunctions {
                 "version(session) text", in -> "PostgreSQL " + in.session().setting("server_version"));
         routines.strict(
                 "pg_backend_pid(session) int4", in -> (long) in.session().processId());
+        routines.strict(
+                "pg_cancel_backend(int4,session) bool", in -> in.session().stopSession(in.integer(0), false));
+        routines.strict(
+                "pg_terminate_backend(int4,session) bool", in -> in.session().stopSession(in.integer(0), true));
         routines.strict("pg_is_in_recovery() bool", _ -> false);
         routines.strict("current_setting(text,session) text", in -> setting(in, false));
         routines.strict("current_setting(text,bool,session) text", in -> setting(in, (Boolean) in.get(1)));

@@ -5,17 +5,14 @@ import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.ast.Statement;
 import io.millrace.sql.grammar.SqlParser.AlterContext;
 import io.millrace.sql.grammar.SqlParser.AlterSourceContext;
-import io.millrace.sql.grammar.SqlParser.BeginContext;
 import io.millrace.sql.grammar.SqlParser.ColumnConstraintContext;
 import io.millrace.sql.grammar.SqlParser.ColumnDefinitionContext;
-import io.millrace.sql.grammar.SqlParser.CommitContext;
 import io.millrace.sql.grammar.SqlParser.CreateIndexContext;
 import io.millrace.sql.grammar.SqlParser.CreateMaterializedViewContext;
 import io.millrace.sql.grammar.SqlParser.CreateSinkContext;
 import io.millrace.sql.grammar.SqlParser.CreateSourceContext;
 import io.millrace.sql.grammar.SqlParser.CreateTableContext;
 import io.millrace.sql.grammar.SqlParser.CreateViewContext;
-import io.millrace.sql.grammar.SqlParser.DeallocateContext;
 import io.millrace.sql.grammar.SqlParser.DeleteContext;
 import io.millrace.sql.grammar.SqlParser.DescribeContext;
 import io.millrace.sql.grammar.SqlParser.DropContext;
@@ -31,19 +28,13 @@ import io.millrace.sql.grammar.SqlParser.OptionValueContext;
 import io.millrace.sql.grammar.SqlParser.PrimaryKeyContext;
 import io.millrace.sql.grammar.SqlParser.QualifiedNameContext;
 import io.millrace.sql.grammar.SqlParser.QueryStatementContext;
-import io.millrace.sql.grammar.SqlParser.ResetContext;
-import io.millrace.sql.grammar.SqlParser.SetSettingContext;
-import io.millrace.sql.grammar.SqlParser.SetTimeZoneContext;
-import io.millrace.sql.grammar.SqlParser.SetTransactionContext;
 import io.millrace.sql.grammar.SqlParser.ShowCreateContext;
 import io.millrace.sql.grammar.SqlParser.ShowObjectsContext;
-import io.millrace.sql.grammar.SqlParser.ShowSettingContext;
 import io.millrace.sql.grammar.SqlParser.StatementContext;
 import io.millrace.sql.grammar.SqlParser.StringContext;
 import io.millrace.sql.grammar.SqlParser.SubscribeContext;
 import io.millrace.sql.grammar.SqlParser.TableElementContext;
 import io.millrace.sql.grammar.SqlParser.TableElementsContext;
-import io.millrace.sql.grammar.SqlParser.TransactionModeContext;
 import io.millrace.sql.grammar.SqlParser.TruncateContext;
 import io.millrace.sql.grammar.SqlParser.UpdateContext;
 import io.millrace.sql.grammar.SqlParser.ValueContext;
@@ -58,7 +49,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.antlr.v4.runtime.ParserRuleContext;
 
 /** Builds a statement from its parse tree. */
@@ -163,7 +153,7 @@ final class StatementBuilder {
                                         Identifiers.upperCase(c.getStop().getText())
                                                 .replaceAll("S$", "")));
             case ShowCreateContext c -> new Statement.ShowCreate(kind(c.objectKind()), written(c.qualifiedName()));
-            default -> sessionStatement(context);
+            default -> SessionStatementBuilder.build(context, expressions);
         };
     }
 
@@ -183,55 +173,6 @@ final class StatementBuilder {
             return new Statement.Explain(statement);
         }
         throw SqlException.unsupported("EXPLAIN of this statement").at(Tokens.position(context.statement()));
-    }
-
-    private static Statement sessionStatement(StatementContext context) {
-        for (TransactionModeContext mode : context.getRuleContexts(TransactionModeContext.class)) {
-            if (mode.REPEATABLE() != null || mode.SERIALIZABLE() != null) {
-                throw SqlException.unsupported("an isolation level above READ COMMITTED")
-                        .at(Tokens.position(mode));
-            }
-            if (context instanceof SetTransactionContext set && set.SESSION() != null && mode.LEVEL() == null) {
-                return new Statement.SetSetting(
-                        "default_transaction_read_only", mode.ONLY() != null ? "on" : "off", "SET");
-            }
-        }
-        return switch (context) {
-            case ShowSettingContext c ->
-                new Statement.ShowSetting(
-                        c.LEVEL() != null ? "transaction_isolation" : setting(c.ZONE() != null, c.qualifiedName()));
-            case SetTimeZoneContext c ->
-                new Statement.SetSetting("timezone", c.optionValue() == null ? null : value(c.optionValue()), "SET");
-            case SetSettingContext c ->
-                new Statement.SetSetting(
-                        setting(false, c.qualifiedName()),
-                        c.DEFAULT() != null
-                                ? null
-                                : c.optionValue().stream()
-                                        .map(value -> listItem(setting(false, c.qualifiedName()), value(value)))
-                                        .collect(Collectors.joining(", ")),
-                        "SET");
-            case ResetContext c ->
-                new Statement.SetSetting(
-                        setting(c.ZONE() != null, c.qualifiedName()),
-                        null,
-                        c.DISCARD() != null ? "DISCARD ALL" : "RESET");
-            case DeallocateContext c -> new Statement.Deallocate(Tokens.name(c.name()));
-            case SetTransactionContext _ -> new Statement.SetTransaction();
-            case BeginContext _ -> new Statement.Begin();
-            default -> new Statement.EndTransaction(context instanceof CommitContext);
-        };
-    }
-
-    private static String listItem(String setting, String value) {
-        return setting.equalsIgnoreCase("search_path") ? Identifiers.quote(value) : value;
-    }
-
-    private static String setting(boolean timeZone, QualifiedNameContext name) {
-        if (timeZone) {
-            return "timezone";
-        }
-        return name == null ? null : String.join(".", Tokens.parts(name));
     }
 
     /** Masks the parsed values, because a pattern on the text could be misled by quotes and escapes. */
@@ -292,7 +233,7 @@ final class StatementBuilder {
         return options;
     }
 
-    private static String value(OptionValueContext context) {
+    static String value(OptionValueContext context) {
         if (context.string() != null) {
             return Tokens.string(context.string());
         }

@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** A response of JSON lines. HTTP has no other way to notice a client that left, so an empty line is sent every second. */
 final class EventStream implements AutoCloseable {
@@ -19,16 +18,13 @@ final class EventStream implements AutoCloseable {
     private final Cancellation cancellation;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** @param cancellation is cancelled once a write fails, or the caller's login is no longer valid */
-    EventStream(OutputStream out, Cancellation cancellation, BooleanSupplier loginIsValid) {
+    /** @param cancellation is cancelled once a write fails */
+    EventStream(OutputStream out, Cancellation cancellation) {
         this.out = new BufferedOutputStream(out);
         this.cancellation = cancellation;
         Thread.ofVirtual().name("sql-heartbeat").start(() -> {
             try {
                 while (!closed.await(1, TimeUnit.SECONDS)) {
-                    if (!loginIsValid.getAsBoolean()) {
-                        cancellation.cancel("the user was deleted or has a new password");
-                    }
                     write("\n", true);
                 }
             } catch (InterruptedException e) {

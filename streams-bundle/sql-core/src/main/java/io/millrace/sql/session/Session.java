@@ -9,17 +9,15 @@ import io.millrace.sql.catalog.Result;
 import io.millrace.sql.exec.MemoryPool;
 import io.millrace.sql.parse.Parser;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.Secrets;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/**
- * One client's session, for one thread. A transaction block gives no isolation beyond READ COMMITTED and cannot undo
- * anything, so it may only read.
- */
+/** One client's session, for one thread. Other threads use only its {@link Activity}. */
 public final class Session implements AutoCloseable {
 
     /** With the letters that the wire protocol has for them. */
@@ -40,34 +38,55 @@ public final class Session implements AutoCloseable {
 
     private static final AtomicInteger IDS = new AtomicInteger();
 
+    final Sessions node;
     final Backend backend;
+    final Caller caller;
     final int id = IDS.incrementAndGet();
     final MemoryPool.Account memory;
     final Settings settings = new Settings();
-    String user;
-    String database = "millrace";
+    final String user;
+    final String database;
+    final Activity activity;
+    final PreparedStatements prepared = new PreparedStatements(this);
+    final Cursors cursors = new Cursors(this);
     Consumer<String> notices = _ -> {};
-    long transactionTime;
+    /** Null outside a transaction block. */
+    TransactionBlock block;
 
-    private final SqlLimits limits;
-    private Status status = Status.IDLE;
-    private Map<String, String> settingsAtBegin = Map.of();
+    private Consumer<SqlException> warnings = warning -> notices.accept(warning.getMessage());
 
+    /** Opens a session that no other one sees. */
     public Session(Backend backend, Caller caller, SqlLimits limits) {
-        this.backend = backend;
-        this.limits = limits;
-        this.memory = limits.memory().account();
-        this.user = caller.principal() == null ? "millrace" : caller.principal().replaceFirst("^User:", "");
+        this(new Sessions(_ -> backend, limits), backend, caller, userOf(caller), "millrace", limits.memory());
     }
 
-    /** Sets the names that the session reports. They grant nothing. */
-    public void identify(String userName, String databaseName) {
-        user = userName;
-        database = databaseName;
+    Session(Sessions node, Backend backend, Caller caller, String user, String database, MemoryPool pool) {
+        this.node = node;
+        this.backend = backend;
+        this.caller = caller;
+        this.user = user;
+        this.database = database;
+        memory = pool.account();
+        activity = new Activity(this);
+    }
+
+    public static String userOf(Caller caller) {
+        return caller.principal() == null ? "millrace" : caller.principal().replaceFirst("^User:", "");
     }
 
     public void onNotice(Consumer<String> listener) {
         notices = listener;
+    }
+
+    /** Without a listener, warnings are notices. */
+    public void onWarning(Consumer<SqlException> listener) {
+        warnings = listener;
+    }
+
+    void warn(SqlState state, String text) {
+        if (!settings.get("client_min_messages").equalsIgnoreCase("error")) {
+            warnings.accept(state.error(Secrets.mask(text)));
+        }
     }
 
     public int id() {
@@ -78,8 +97,20 @@ public final class Session implements AutoCloseable {
         return settings;
     }
 
+    public Activity activity() {
+        return activity;
+    }
+
+    public PreparedStatements prepared() {
+        return prepared;
+    }
+
+    public Cursors cursors() {
+        return cursors;
+    }
+
     public Status status() {
-        return status;
+        return block == null ? Status.IDLE : block.failed ? Status.FAILED : Status.IN_TRANSACTION;
     }
 
     /** Opens an account for what the client keeps in the session, such as a prepared statement. */
@@ -88,8 +119,8 @@ public final class Session implements AutoCloseable {
     }
 
     public List<Statement> parse(String sql) {
-        if (sql.length() > limits.statementBytes()) {
-            throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("the statement is larger than " + limits.statementBytes()
+        if (sql.length() > node.limits.statementBytes()) {
+            throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("the statement is larger than " + node.limits.statementBytes()
                     + " bytes; split it, or raise sql.max.statement.bytes");
         }
         // The parse tree of one statement is many times the size of its text.
@@ -104,7 +135,9 @@ public final class Session implements AutoCloseable {
         Result result = Result.done("");
         for (Statement statement : parse(sql)) {
             result.toList();
-            result = execute(statement, Parameters.none(), new Cancellation());
+            Cancellation cancellation = new Cancellation();
+            activity.start(sql, statement, cancellation);
+            result = execute(statement, Parameters.none(), cancellation);
         }
         return result;
     }
@@ -113,8 +146,21 @@ public final class Session implements AutoCloseable {
     public Description describe(Statement statement, List<SqlType> declared) {
         checkNotFailed(statement);
         Parameters parameters = Parameters.toInfer(declared);
-        try (StatementRun run = new StatementRun(this, parameters, new Cancellation())) {
-            List<Column> columns = run.describe(statement);
+        try (StatementRun run = new StatementRun(this, parameters, activity.newCancellation())) {
+            List<Column> columns = switch (statement) {
+                case Statement.Execute execute ->
+                    prepared.get(execute.name()).description().columns();
+                case Statement.Fetch fetch -> fetch.move() ? null : cursors.columns(fetch.cursor());
+                case Statement.DeclareCursor declare -> {
+                    run.describe(declare.query());
+                    yield null;
+                }
+                case Statement.CopyOut copy -> {
+                    run.describe(copy.query());
+                    yield null;
+                }
+                default -> run.describe(statement);
+            };
             return new Description(parameters.types(), columns);
         }
     }
@@ -123,80 +169,188 @@ public final class Session implements AutoCloseable {
     public Result execute(Statement statement, Parameters parameters, Cancellation cancellation) {
         checkNotFailed(statement);
         if (statement instanceof Statement.Control control) {
-            return Result.done(control(control));
+            return control(control, parameters, cancellation);
         }
         if (statement instanceof Statement.Change
-                && !(statement instanceof Statement.Insert
-                        || statement instanceof Statement.Update
-                        || statement instanceof Statement.Delete)
-                && status != Status.IDLE) {
-            throw SqlState.ACTIVE_SQL_TRANSACTION.error(
-                    "a change cannot run inside a transaction block, because it could not be rolled back; turn on"
-                            + " autocommit");
+                && settings.get("transaction_read_only").equals("on")) {
+            throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+                    "cannot make changes in a read-only " + (block == null ? "session" : "transaction"));
         }
-        if (statement instanceof Statement.Change
-                && settings.get("default_transaction_read_only").equals("on")) {
-            throw SqlState.READ_ONLY_SQL_TRANSACTION.error("cannot make changes in a read-only session");
+        if (block != null && !(statement instanceof Statement.ShowSetting)) {
+            block.used = true;
         }
         return new StatementRun(this, parameters, cancellation).execute(statement);
     }
 
     /** Records that the client was sent an error, which aborts a transaction block. */
     public void fail() {
-        status = status == Status.IDLE ? status : Status.FAILED;
+        if (block != null) {
+            block.failed = true;
+        }
     }
 
-    private void checkNotFailed(Statement statement) {
-        if (status == Status.FAILED && !(statement instanceof Statement.EndTransaction)) {
+    public void checkNotFailed(Statement statement) {
+        if (status() == Status.FAILED
+                && !(statement instanceof Statement.EndTransaction || statement instanceof Statement.RollbackTo)) {
             throw SqlState.IN_FAILED_SQL_TRANSACTION.error(
                     "current transaction is aborted, commands ignored until end of transaction block");
         }
     }
 
-    private String control(Statement.Control statement) {
+    private Result control(Statement.Control statement, Parameters parameters, Cancellation cancellation) {
         return switch (statement) {
             case Statement.SetSetting set -> {
                 if (set.name() == null) {
                     settings.resetAll();
+                } else if (set.local() && block == null) {
+                    warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "SET LOCAL can only be used in transaction blocks");
+                    set(set.name(), set.value(), true);
                 } else {
-                    settings.set(set.name(), set.value());
+                    set(set.name(), set.value(), set.local());
                 }
-                yield set.tag();
+                yield Result.done(set.tag());
             }
-            case Statement.Begin _ -> {
-                if (status == Status.IDLE) {
-                    transactionTime = StatementRun.now();
-                    settingsAtBegin = settings.changes();
-                    backend.begin();
+            case Statement.SetTransaction(String readOnly) -> {
+                if (readOnly != null && block == null) {
+                    warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "SET TRANSACTION can only be used in transaction blocks");
+                } else if (readOnly != null) {
+                    set("transaction_read_only", readOnly, true);
                 }
-                status = Status.IN_TRANSACTION;
-                yield "BEGIN";
+                yield Result.done("SET");
             }
-            case Statement.EndTransaction end -> {
-                boolean commit = end.commit() && status != Status.FAILED;
-                boolean open = status != Status.IDLE;
-                status = Status.IDLE;
-                if (open && commit) {
-                    try (StatementRun run = new StatementRun(this, Parameters.none(), new Cancellation())) {
-                        backend.commit(run);
-                    }
-                } else if (open) {
-                    settings.restore(settingsAtBegin);
-                    backend.rollback();
+            case Statement.Begin begin -> begin(begin);
+            case Statement.EndTransaction(boolean commit) -> end(commit, cancellation);
+            case Statement.Savepoint(String name) -> {
+                requireBlock("SAVEPOINT").savepoint(name, cursors.mark());
+                yield Result.done("SAVEPOINT");
+            }
+            case Statement.Release(String name) -> {
+                requireBlock("RELEASE SAVEPOINT").release(name);
+                yield Result.done("RELEASE");
+            }
+            case Statement.RollbackTo(String name) -> {
+                try (StatementRun run = newRun()) {
+                    cursors.closeSince(requireBlock("ROLLBACK TO SAVEPOINT").rollbackTo(name, run));
                 }
-                yield commit ? "COMMIT" : "ROLLBACK";
+                yield Result.done("ROLLBACK");
             }
-            case Statement.SetTransaction _ -> "SET";
-            case Statement.Deallocate deallocate -> deallocate.name() == null ? "DEALLOCATE ALL" : "DEALLOCATE";
+            case Statement.DiscardAll _ -> {
+                cursors.closeSince(0);
+                prepared.clear();
+                settings.resetAll();
+                yield Result.done("DISCARD ALL");
+            }
+            case Statement.Prepare prepare -> {
+                prepared.add(prepare.name(), prepare.statement(), prepare.text(), prepare.types());
+                yield Result.done("PREPARE");
+            }
+            case Statement.Execute execute -> prepared.execute(execute, parameters, cancellation);
+            case Statement.Deallocate(String name) -> prepared.deallocate(name);
+            case Statement.DeclareCursor declare -> cursors.declare(declare, parameters, cancellation);
+            case Statement.Fetch fetch -> cursors.fetch(fetch, cancellation);
+            case Statement.CloseCursor(String name) -> cursors.close(name);
+            case Statement.CopyOut copy -> {
+                Result rows = execute(copy.query(), parameters, cancellation);
+                yield new Result(Result.COPY, rows.columns(), rows.cursor());
+            }
         };
+    }
+
+    /** @param local whether the value lasts only until the end of the transaction */
+    void set(String name, String value, boolean local) {
+        boolean wasReadOnly = settings.get("transaction_read_only").equals("on");
+        settings.set(name, value, local);
+        if (block != null
+                && block.used
+                && wasReadOnly
+                && settings.get("transaction_read_only").equals("off")) {
+            settings.set("transaction_read_only", "on");
+            throw SqlState.ACTIVE_SQL_TRANSACTION.error("transaction read-write mode must be set before any query");
+        }
+    }
+
+    /** Ends the transaction of a statement outside a block. */
+    void endStatement() {
+        if (block == null) {
+            settings.endTransaction();
+        }
+    }
+
+    private Result begin(Statement.Begin begin) {
+        if (block != null) {
+            warn(SqlState.ACTIVE_SQL_TRANSACTION, "there is already a transaction in progress");
+        } else {
+            block = new TransactionBlock(this);
+            cursors.begin();
+            settings.set("transaction_read_only", settings.get("default_transaction_read_only"));
+        }
+        if (begin.readOnly() != null) {
+            set("transaction_read_only", begin.readOnly(), true);
+        }
+        return Result.done(begin.tag());
+    }
+
+    private Result end(boolean commit, Cancellation cancellation) {
+        TransactionBlock ending = block;
+        if (ending == null) {
+            warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
+            return Result.done(commit ? "COMMIT" : "ROLLBACK");
+        }
+        if (!commit || ending.failed) {
+            rollBack();
+            return Result.done("ROLLBACK");
+        }
+        try {
+            cursors.beforeCommit(cancellation);
+        } catch (RuntimeException | Error e) {
+            rollBack();
+            throw e;
+        }
+        try (StatementRun run = new StatementRun(this, Parameters.none(), cancellation)) {
+            ending.commit(run);
+        } catch (RuntimeException | Error e) {
+            cursors.rollBack();
+            throw e;
+        } finally {
+            block = null;
+        }
+        return Result.done("COMMIT");
+    }
+
+    /** Cannot be cancelled. */
+    private void rollBack() {
+        try (StatementRun run = newRun()) {
+            cursors.rollBack();
+            block.rollback(run);
+        } finally {
+            block = null;
+        }
+    }
+
+    TransactionBlock requireBlock(String statement) {
+        if (block == null) {
+            throw SqlState.NO_ACTIVE_SQL_TRANSACTION.error(statement + " can only be used in transaction blocks");
+        }
+        return block;
+    }
+
+    StatementRun newRun() {
+        return new StatementRun(this, Parameters.none(), new Cancellation());
     }
 
     @Override
     public void close() {
-        if (status != Status.IDLE) {
-            backend.rollback();
+        try (backend;
+                memory) {
+            activity.stop();
+            notices = _ -> {};
+            warnings = _ -> {};
+            cursors.closeSince(0);
+            if (block != null) {
+                rollBack();
+            }
+        } finally {
+            node.remove(this);
         }
-        memory.close();
-        backend.close();
     }
 }

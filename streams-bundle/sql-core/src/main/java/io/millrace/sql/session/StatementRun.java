@@ -5,6 +5,7 @@ import io.millrace.sql.bind.Binder;
 import io.millrace.sql.bind.BoundQuery;
 import io.millrace.sql.bind.Parameters;
 import io.millrace.sql.catalog.Cancellation;
+import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Memory;
@@ -37,8 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** One statement while it is bound and run. It looks up each relation once, and owns the statement's memory. */
 final class StatementRun implements Execution, SessionInfo, AutoCloseable {
@@ -52,7 +51,6 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     private final Binder binder;
     private final long startTime = now();
     private final Map<RelationName, Optional<Relation>> relations = new HashMap<>();
-    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private SystemCatalog system;
     boolean skipped;
 
@@ -106,14 +104,6 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     }
 
     Result execute(Statement statement) {
-        long timeout = session.settings.statementTimeoutMillis();
-        if (timeout > 0) {
-            finished.completeOnTimeout(false, timeout, TimeUnit.MILLISECONDS).thenAccept(inTime -> {
-                if (!inTime) {
-                    cancellation.cancel("canceling statement due to statement timeout");
-                }
-            });
-        }
         Result result = null;
         try {
             result = result(statement);
@@ -161,14 +151,23 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
             }
             case Statement.CreateMaterializedView view -> planView(statement, view);
             case Statement.Explain(Statement.CreateMaterializedView view) -> planView(statement, view);
-            default -> session.backend.execute(binder.command(statement), this);
+            default -> command(statement);
         };
+    }
+
+    private Result command(Statement statement) {
+        Command command = binder.command(statement);
+        return session.block != null
+                        && statement instanceof Statement.Change
+                        && !(statement instanceof Statement.RowChange)
+                ? session.block.changeCatalog(command, this)
+                : session.backend.execute(command, this);
     }
 
     /** A plan has no positions, so what the backend cannot maintain is reported at the query. */
     private Result planView(Statement statement, Statement.CreateMaterializedView view) {
         try {
-            return session.backend.execute(binder.command(statement), this);
+            return command(statement);
         } catch (SqlException e) {
             throw e.state() == SqlState.FEATURE_NOT_SUPPORTED
                     ? e.at(view.query().position())
@@ -216,7 +215,6 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public void close() {
-        finished.complete(true);
         memory.close();
     }
 
@@ -232,10 +230,16 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
         return QueryRun.start(
                 plan,
                 (scan, bounds) -> scan.relation().isSystem() && !scan.relation().equals(SystemRelations.BAD_ROWS.name())
-                        ? catalog().scan(scan)
+                        ? scanSystem(scan)
                         : session.backend.scan(find(scan.relation()).orElseThrow(), scan.columns(), bounds, this),
                 cancellation,
                 memory);
+    }
+
+    private Cursor scanSystem(Plan.Scan scan) {
+        return scan.relation().name().equals(ActivityListing.NAME)
+                ? ActivityListing.scan(session, scan.columns())
+                : catalog().scan(scan);
     }
 
     @Override
@@ -250,7 +254,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public long lockTimeoutMillis() {
-        return 0;
+        return session.settings.millis("lock_timeout");
     }
 
     @Override
@@ -298,7 +302,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public long transactionTime() {
-        return session.status() == Session.Status.IDLE ? startTime : session.transactionTime;
+        return session.block == null ? startTime : session.block.startTime;
     }
 
     @Override
@@ -331,10 +335,12 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public void set(String name, String value, boolean untilTransactionEnds) {
-        if (untilTransactionEnds) {
-            throw SqlException.unsupported("a setting for one transaction");
-        }
-        session.settings.set(name, value);
+        session.set(name, value, untilTransactionEnds);
+    }
+
+    @Override
+    public boolean stopSession(long processId, boolean terminate) {
+        return session.node.signal(session, processId, terminate);
     }
 
     /** How EXPLAIN shows the argument of a function that depends on the session. */

@@ -56,6 +56,10 @@ public final class SystemRelations {
           rolcanlogin bool true, rolreplication bool, rolconnlimit int4 -1, rolvaliduntil timestamptz, rolbypassrls bool,
           rolconfig text[]
         pg_settings: name text, setting text, unit text
+        pg_stat_activity: datid oid, datname name, pid int4, leader_pid int4, usesysid oid, usename name,
+          application_name text, client_addr text, client_hostname text, client_port int4, backend_start timestamptz,
+          xact_start timestamptz, query_start timestamptz, state_change timestamptz, wait_event_type text, wait_event text,
+          state text, backend_xid int8, backend_xmin int8, query_id int8, query text, backend_type text, memory_bytes int8
         pg_stat_all_tables: relid oid, schemaname name, relname name, seq_scan int8 null, idx_scan int8 null,
           n_tup_ins int8 null, n_tup_upd int8 null, n_tup_del int8 null, n_live_tup int8 null, n_dead_tup int8 null,
           last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, last_autoanalyze timestamptz

@@ -7,6 +7,17 @@ import javax.net.ssl.SSLContext;
 /** What the listener needs of the node's security. Thread-safe. */
 public interface Authenticator {
 
+    /** How clients prove their password. */
+    enum Method {
+        /** SCRAM for clients that certainly have it, and otherwise the password itself. */
+        AUTO,
+        PASSWORD,
+        SCRAM_SHA_256
+    }
+
+    /** What the audit log calls this listener. */
+    String ENDPOINT = "SQL";
+
     /** For a node that is not secured. */
     Authenticator NONE = new Authenticator() {
         @Override
@@ -35,6 +46,15 @@ public interface Authenticator {
     /** Returns the principal; empty if the user or the password is wrong. */
     Optional<String> logIn(String user, String password, String host);
 
+    default Method method() {
+        return Method.PASSWORD;
+    }
+
+    /** Not called if the method is PASSWORD. */
+    default Access.ScramVerifier scram(String user) {
+        throw new UnsupportedOperationException();
+    }
+
     /** Returns a value that changes when the user is deleted or gets another password. */
     String credentialVersion(String user);
 
@@ -42,8 +62,18 @@ public interface Authenticator {
     Optional<SSLContext> tls();
 
     /** Uses the broker's users and certificate. */
-    static Authenticator of(Access access) {
+    static Authenticator of(Access access, Method method) {
         return new Authenticator() {
+            @Override
+            public Method method() {
+                return method;
+            }
+
+            @Override
+            public Access.ScramVerifier scram(String user) {
+                return access.scram(user);
+            }
+
             @Override
             public boolean isRequired() {
                 return access.isClosed();
@@ -51,7 +81,7 @@ public interface Authenticator {
 
             @Override
             public Optional<String> logIn(String user, String password, String host) {
-                return access.logIn(user, password, host);
+                return access.logIn(user, password, host, ENDPOINT);
             }
 
             @Override

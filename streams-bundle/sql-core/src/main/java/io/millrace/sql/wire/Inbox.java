@@ -1,85 +1,103 @@
 package io.millrace.sql.wire;
 
-import io.millrace.sql.type.SqlException;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Queue;
 
 /**
- * Reads a client's messages on a thread of its own, a little ahead of their processing. So the end of the connection is
- * noticed even while a subscription waits for rows.
+ * The bytes from a client. The session's thread reads them itself. Only while it is busy for long, another thread reads
+ * a little ahead, so that the end of the connection is noticed even while a subscription waits for rows.
  */
-final class Inbox implements AutoCloseable {
+final class Inbox extends InputStream {
 
-    private static final int BYTES_PER_MESSAGE = 64;
-    private static final int READ_AHEAD_BYTES = 1 << 16;
+    private static final int CHUNK_BYTES = 1024;
+    private static final int MAX_CHUNKS = 64;
 
-    /** Holds messages, and last the {@code SqlException} or {@code IOException} that ended the reading. */
-    private final BlockingQueue<Object> queue = new LinkedBlockingQueue<>();
+    private final InputStream in;
+    private final Runnable onEnd;
+    // These fields are guarded by this.
+    private final Queue<ByteBuffer> ahead = new ArrayDeque<>();
+    private boolean sessionReads;
+    private boolean readingAhead;
+    private boolean ended;
 
-    private final Semaphore room = new Semaphore(READ_AHEAD_BYTES);
-    private final Thread reader;
-
-    Inbox(InputStream stream, int maxBytes, Runnable onEnd) {
-        DataInputStream in = new DataInputStream(new BufferedInputStream(stream));
-        reader = Thread.ofVirtual().name("sql-reader").start(() -> {
-            try {
-                for (Message message = Message.read(in, maxBytes);
-                        message != null && message.type != 'X';
-                        message = Message.read(in, maxBytes)) {
-                    room.acquire(weight(message));
-                    queue.add(message);
-                }
-                throw new EOFException();
-            } catch (SqlException e) {
-                queue.add(e);
-                discard(in);
-            } catch (IOException | InterruptedException | OutOfMemoryError e) {
-                queue.add(new IOException(e));
-            }
-            onEnd.run();
-        });
-    }
-
-    /** A client reads the error only after it has sent the whole message. */
-    private static void discard(InputStream in) {
-        try {
-            in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            // The connection is closed.
-        }
-    }
-
-    private static int weight(Message message) {
-        return Math.min(READ_AHEAD_BYTES, BYTES_PER_MESSAGE + message.size());
-    }
-
-    /** @throws IOException at the end of the connection */
-    Message take() throws IOException, InterruptedException {
-        return switch (queue.take()) {
-            case Message message -> {
-                room.release(weight(message));
-                yield message;
-            }
-            case SqlException e -> throw e;
-            case Object end -> throw (IOException) end;
-        };
-    }
-
-    /** Waits a little for the client to close the connection. */
-    void awaitEnd() throws InterruptedException {
-        reader.join(Duration.ofSeconds(2));
+    /** @param onEnd is called if reading ahead meets the end of the connection */
+    Inbox(InputStream in, Runnable onEnd) {
+        this.in = in;
+        this.onEnd = onEnd;
     }
 
     @Override
-    public void close() {
-        reader.interrupt();
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        try {
+            synchronized (this) {
+                sessionReads = true;
+                while (readingAhead && ahead.isEmpty()) {
+                    wait();
+                }
+                ByteBuffer chunk = ahead.peek();
+                if (chunk != null) {
+                    int count = Math.min(length, chunk.remaining());
+                    if (!chunk.get(target, offset, count).hasRemaining()) {
+                        ahead.remove();
+                    }
+                    return count;
+                }
+                if (ended) {
+                    return -1;
+                }
+            }
+            return in.read(target, offset, length);
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException();
+        } finally {
+            synchronized (this) {
+                sessionReads = false;
+            }
+        }
+    }
+
+    /** Starts to read ahead, unless someone is reading. */
+    synchronized void watch() {
+        if (!sessionReads && !readingAhead && !ended && ahead.size() < MAX_CHUNKS) {
+            readingAhead = true;
+            Thread.ofVirtual().name("sql-reader").start(this::readAhead);
+        }
+    }
+
+    private void readAhead() {
+        byte[] buffer = new byte[CHUNK_BYTES];
+        int count;
+        do {
+            try {
+                count = in.read(buffer);
+            } catch (IOException | RuntimeException e) {
+                count = -1;
+            }
+        } while (offer(buffer, count));
+        if (count < 0) {
+            onEnd.run();
+        }
+    }
+
+    /** Returns whether to read on. */
+    private synchronized boolean offer(byte[] buffer, int count) {
+        ended = count < 0;
+        if (count > 0) {
+            ahead.add(ByteBuffer.wrap(Arrays.copyOf(buffer, count)));
+        }
+        readingAhead = !ended && !sessionReads && ahead.size() < MAX_CHUNKS;
+        notifyAll();
+        return readingAhead;
     }
 }

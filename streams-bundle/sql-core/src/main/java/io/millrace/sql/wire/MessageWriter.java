@@ -7,11 +7,10 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextFormat;
 import io.millrace.sql.type.Values;
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -19,72 +18,95 @@ import java.util.function.IntPredicate;
 /** Writes the server's messages, for one thread. They reach the client when the buffer is full or flushed. */
 final class MessageWriter {
 
-    private static final int REUSED_BYTES = 1 << 16;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
+    private static final int BUFFER_BYTES = 16 << 10;
 
-    private final DataOutputStream out;
-    private ByteArrayOutputStream buffer;
-    private DataOutputStream body;
+    Charset charset = UTF_8;
+
+    private final OutputStream out;
+    /** Holds whole messages up to {@link #start}, then room for a header, then the fields of the next message. */
+    private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).position(HEADER_BYTES);
+
+    private int start;
 
     MessageWriter(OutputStream out) {
-        this.out = new DataOutputStream(new BufferedOutputStream(out));
-        newBuffer();
-    }
-
-    private void newBuffer() {
-        buffer = new ByteArrayOutputStream();
-        body = new DataOutputStream(buffer);
+        this.out = out;
     }
 
     /** Sends the fields that were written since the previous message. */
     void send(char type) throws IOException {
-        out.write(type);
-        out.writeInt(Integer.BYTES + buffer.size());
-        buffer.writeTo(out);
-        if (buffer.size() > REUSED_BYTES) {
-            newBuffer();
+        buffer.put(start, (byte) type).putInt(start + 1, buffer.position() - start - 1);
+        start = buffer.position();
+        if (start > BUFFER_BYTES / 2) {
+            flush();
+        } else {
+            buffer.position(start + HEADER_BYTES);
         }
-        buffer.reset();
     }
 
+    /** Must be called between messages. */
     void flush() throws IOException {
-        out.flush();
+        ByteBuffer full = buffer;
+        int length = start;
+        start = 0;
+        buffer = (full.capacity() > BUFFER_BYTES ? ByteBuffer.allocate(BUFFER_BYTES) : full).position(HEADER_BYTES);
+        // In parts, because a socket keeps native memory of the size of its thread's largest write.
+        for (int at = 0; at < length; at += BUFFER_BYTES) {
+            out.write(full.array(), at, Math.min(BUFFER_BYTES, length - at));
+        }
     }
 
-    MessageWriter int32(int value) throws IOException {
-        body.writeInt(value);
+    private ByteBuffer room(int bytes) {
+        if (buffer.remaining() < bytes) {
+            buffer = ByteBuffer.allocate(buffer.position() * 2 + bytes + BUFFER_BYTES)
+                    .put(buffer.flip());
+        }
+        return buffer;
+    }
+
+    MessageWriter int32(int value) {
+        room(Integer.BYTES).putInt(value);
         return this;
     }
 
-    MessageWriter int16(int value) throws IOException {
-        body.writeShort(value);
+    MessageWriter int16(int value) {
+        room(Short.BYTES).putShort((short) value);
         return this;
     }
 
-    MessageWriter letter(char value) throws IOException {
-        body.write(value);
+    MessageWriter letter(char value) {
+        room(1).put((byte) value);
         return this;
     }
 
-    MessageWriter string(String value) throws IOException {
-        body.write(value.replace('\0', '\uFFFD').getBytes(UTF_8));
-        return letter('\0');
+    MessageWriter bytes(byte[] value) {
+        room(value.length).put(value);
+        return this;
+    }
+
+    MessageWriter string(String value) {
+        return bytes(value.replace('\0', '\uFFFD').getBytes(charset)).letter('\0');
+    }
+
+    byte[] encode(String text) {
+        return Transcoding.encode(text, charset);
     }
 
     /** @param severity ERROR, or FATAL if the connection ends */
     void error(String severity, SqlException error) throws IOException {
         // A row may have failed halfway.
-        buffer.reset();
+        buffer.position(start + HEADER_BYTES);
         if (error.position() > 0) {
             letter('P').string(Integer.toString(error.position()));
         }
         report(severity, error.state().code(), error.getMessage()).send('E');
     }
 
-    void notice(String text) throws IOException {
-        report("NOTICE", "00000", text).send('N');
+    void notice(String severity, String code, String text) throws IOException {
+        report(severity, code, text).send('N');
     }
 
-    private MessageWriter report(String severity, String code, String text) throws IOException {
+    private MessageWriter report(String severity, String code, String text) {
         return letter('S')
                 .string(severity)
                 .letter('V')
@@ -116,7 +138,8 @@ final class MessageWriter {
         send('T');
     }
 
-    void row(List<Column> columns, Object[] row, IntPredicate binary, ZoneId zone) throws IOException {
+    /** Writes the fields of a row. */
+    MessageWriter values(List<Column> columns, Object[] row, IntPredicate binary, ZoneId zone) {
         int16(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             if (row[i] == null) {
@@ -125,11 +148,11 @@ final class MessageWriter {
             }
             SqlType type = columns.get(i).type();
             byte[] value = binary.test(i)
-                    ? BinaryFormat.encode(type, row[i])
-                    : TextFormat.format(type, row[i], zone).getBytes(UTF_8);
-            Values.checkLength((buffer.size() + (long) value.length) / 4);
-            int32(value.length).body.write(value);
+                    ? Transcoding.convert(type, BinaryFormat.encode(type, row[i]), UTF_8, charset)
+                    : encode(TextFormat.format(type, row[i], zone));
+            Values.checkLength((buffer.position() - start + (long) value.length) / 4);
+            int32(value.length).bytes(value);
         }
-        send('D');
+        return this;
     }
 }

@@ -23,31 +23,39 @@ final class Portal implements AutoCloseable {
     final List<Column> columns;
 
     final IntPredicate binary;
-    final Cancellation cancellation = new Cancellation();
+    final Cancellation cancellation;
+    /** For what the portal holds. It is closed with the portal. */
+    final MemoryPool.Account memory;
 
+    private final Session session;
     private final Parameters parameters;
-    private final MemoryPool.Account memory;
     private Result result;
     private boolean ended;
 
-    /** @param memory is closed with the portal */
     Portal(
+            Session session,
             Statement statement,
             String text,
             Parameters parameters,
             List<Column> columns,
-            IntPredicate binary,
-            MemoryPool.Account memory) {
+            IntPredicate binary) {
+        this.session = session;
         this.statement = statement;
         this.text = text;
         this.parameters = parameters;
         this.columns = columns;
         this.binary = binary;
-        this.memory = memory;
+        cancellation = session.activity().newCancellation();
+        memory = session.account();
+    }
+
+    /** Whether the statement has run, and has no rows that could be asked for again. */
+    boolean isSpent() {
+        return result != null && (result.cursor() == null || statement instanceof Statement.CopyOut);
     }
 
     /** Executes the statement, unless that has happened. */
-    Result start(Session session) {
+    Result start() {
         if (result == null) {
             result = session.execute(statement, parameters, cancellation);
         }
@@ -55,11 +63,18 @@ final class Portal implements AutoCloseable {
     }
 
     /** @param limit the most rows to send; 0 for all */
-    void send(Session session, MessageWriter out, long limit) throws IOException {
-        Cursor rows = start(session).cursor();
+    void send(MessageWriter out, long limit) throws IOException {
+        Cursor rows = start().cursor();
+        CopyFormat copy = statement instanceof Statement.CopyOut copyOut
+                ? new CopyFormat(
+                        copyOut.options(), result.columns(), session.settings().get("client_encoding"))
+                : null;
+        if (copy != null) {
+            copy.begin(out);
+        }
         long count = 0;
         while (rows != null && !ended) {
-            if (limit > 0 && count == limit) {
+            if (limit > 0 && count == limit && copy == null) {
                 out.send('s');
                 return;
             }
@@ -69,10 +84,19 @@ final class Portal implements AutoCloseable {
             Object[] row = rows.next();
             if (row == null) {
                 close();
-            } else {
-                out.row(result.columns(), row, binary, session.settings().zone());
-                count++;
+                break;
             }
+            session.activity().holdForClient(row);
+            if (copy != null) {
+                copy.row(out, row, session.settings().zone());
+            } else {
+                out.values(result.columns(), row, binary, session.settings().zone())
+                        .send('D');
+            }
+            count++;
+        }
+        if (copy != null) {
+            copy.end(out);
         }
         out.string(result.tag(count)).send('C');
     }

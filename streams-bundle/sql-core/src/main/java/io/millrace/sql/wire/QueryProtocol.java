@@ -1,10 +1,13 @@
 package io.millrace.sql.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.sql.ast.Statement;
 import io.millrace.sql.bind.Parameters;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.exec.MemoryPool;
 import io.millrace.sql.session.Errors;
+import io.millrace.sql.session.PreparedStatements;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.SqlException;
@@ -20,23 +23,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
-/** The simple and the extended query protocol of one session. One thread uses it, and any may cancel. */
+/** The simple and the extended query protocol of one session. One thread uses it. */
 final class QueryProtocol implements AutoCloseable {
 
     private static final int BPCHAR_OID = 1042;
-    /** Estimates of the heap for a prepared statement or a portal, and for each byte of its message. */
-    private static final int ENTRY_BYTES = 4096;
-
-    private static final int BYTES_PER_BYTE = 40;
-
-    private record Prepared(
-            Statement statement, String text, Session.Description description, MemoryPool.Account memory) {}
 
     private final Session session;
     private final MessageWriter out;
-    private final Map<String, Prepared> statements = new HashMap<>();
     private final Map<String, Portal> portals = new HashMap<>();
     private final Map<String, String> reported = new HashMap<>();
+    private int reportedVersion = -1;
     /** After an error in the extended protocol, messages are discarded up to the next Sync. */
     private boolean skipping;
 
@@ -47,20 +43,16 @@ final class QueryProtocol implements AutoCloseable {
     QueryProtocol(Session session, MessageWriter out) {
         this.session = session;
         this.out = out;
-        session.onNotice(text -> {
-            try {
-                out.notice(text);
-                out.flush();
-            } catch (IOException e) {
-                // The statement continues, and the next write ends the connection.
-            }
-        });
+        session.onNotice(text -> notice("NOTICE", "00000", text));
+        session.onWarning(warning -> notice("WARNING", warning.state().code(), warning.getMessage()));
     }
 
-    void cancel() {
-        Portal portal = running;
-        if (portal != null) {
-            portal.cancellation.cancel();
+    private void notice(String severity, String code, String text) {
+        try {
+            out.notice(severity, code, text);
+            out.flush();
+        } catch (IOException e) {
+            // The statement continues, and the next write ends the connection.
         }
     }
 
@@ -68,39 +60,56 @@ final class QueryProtocol implements AutoCloseable {
     void clientGone() {
         clientGone = true;
         Portal portal = running;
-        if (portal != null && !(portal.statement instanceof Statement.Change)) {
+        if (portal != null
+                && !(portal.statement instanceof Statement.Change
+                        || portal.statement instanceof Statement.EndTransaction)) {
             portal.cancellation.cancel();
         }
     }
 
     /** @throws SqlException if the connection must end */
     void handle(Message message) throws IOException {
-        if ("QPBDECHS".indexOf(message.type) < 0) {
+        if ("QPBDECHSFdcf".indexOf(message.type) < 0) {
             throw Message.violation("invalid frontend message type " + (int) message.type);
         }
         if (skipping && message.type != 'S') {
             return;
         }
+        boolean simple = message.type == 'Q' || message.type == 'F';
         try {
             currentText = "";
+            message.charset = out.charset;
+            if (message.refusal != null) {
+                throw message.refusal;
+            }
             switch (message.type) {
                 case 'Q' -> query(message);
                 case 'P' -> parse(message);
                 case 'B' -> bind(message);
                 case 'D' -> describe(message);
-                case 'E' -> execute(portal(message.string()), message.int32());
+                case 'E' -> execute(message.string(), message.int32());
                 case 'C' -> close(message);
                 case 'H' -> out.flush();
-                default -> skipping = false;
+                case 'S' -> skipping = false;
+                case 'F' -> throw SqlException.unsupported("the protocol's function call message");
+                default -> {
+                    // PostgreSQL ignores the data of a COPY that has failed.
+                }
             }
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            if (session.activity().termination() != null) {
+                throw session.activity().termination();
+            }
             session.fail();
-            closePortals();
             out.error("ERROR", Errors.forClient(e, currentText));
-            out.flush();
-            skipping = message.type != 'Q';
+            skipping = !simple;
+            if (skipping) {
+                out.flush();
+            }
+        } finally {
+            session.activity().stop();
         }
-        if (message.type == 'Q' || message.type == 'S') {
+        if (simple || message.type == 'S') {
             ready();
         }
     }
@@ -109,27 +118,40 @@ final class QueryProtocol implements AutoCloseable {
         if (session.status() == Session.Status.IDLE) {
             closePortals();
         }
-        for (Map.Entry<String, String> setting : session.settings().reported().entrySet()) {
-            if (!setting.getValue().equals(reported.put(setting.getKey(), setting.getValue()))) {
-                out.string(setting.getKey()).string(setting.getValue()).send('S');
+        if (reportedVersion != session.settings().version()) {
+            reportedVersion = session.settings().version();
+            out.charset = session.settings().charset();
+            for (Map.Entry<String, String> setting :
+                    session.settings().reported().entrySet()) {
+                if (!setting.getValue().equals(reported.put(setting.getKey(), setting.getValue()))) {
+                    out.string(setting.getKey()).string(setting.getValue()).send('S');
+                }
             }
         }
         out.letter(session.status().letter).send('Z');
         out.flush();
     }
 
+    private List<Statement> parseText() {
+        session.activity().start(currentText, null, session.activity().newCancellation());
+        return session.parse(currentText);
+    }
+
     private void query(Message message) throws IOException {
         currentText = message.string();
         message.end();
-        List<Statement> parsed = session.parse(currentText);
+        session.prepared().remove("");
+        closePortal("");
+        List<Statement> parsed = parseText();
         if (parsed.isEmpty()) {
             out.send('I');
         }
         try (MemoryPool.Account memory = session.account()) {
-            memory.reserve((long) BYTES_PER_BYTE * message.size());
+            memory.reserve(PreparedStatements.bytesFor(message.size()));
             for (Statement statement : parsed) {
+                boolean binary = session.cursors().isBinary(statement);
                 try (Portal portal =
-                        new Portal(statement, currentText, Parameters.none(), null, _ -> false, session.account())) {
+                        new Portal(session, statement, currentText, Parameters.none(), null, _ -> binary)) {
                     run(portal, 0, true);
                 }
             }
@@ -144,31 +166,15 @@ final class QueryProtocol implements AutoCloseable {
             types.add(parameterType(message.int32()));
         }
         message.end();
-        if (!name.isEmpty() && statements.containsKey(name)) {
-            throw SqlState.DUPLICATE_PREPARED_STATEMENT.error("prepared statement \"" + name + "\" already exists");
+        if (name.isEmpty()) {
+            session.prepared().remove(name);
         }
-        forget(name);
-        List<Statement> parsed = session.parse(currentText);
+        List<Statement> parsed = parseText();
         if (parsed.size() > 1) {
             throw SqlState.SYNTAX_ERROR.error("cannot insert multiple commands into a prepared statement");
         }
-        Statement statement = parsed.isEmpty() ? null : parsed.getFirst();
-        Session.Description description =
-                statement == null ? new Session.Description(List.of(), null) : session.describe(statement, types);
-        statements.put(
-                name,
-                new Prepared(
-                        statement,
-                        currentText,
-                        description,
-                        reserve(message.size() + description.parameters().size())));
+        session.prepared().add(name, parsed.isEmpty() ? null : parsed.getFirst(), currentText, types);
         out.send('1');
-    }
-
-    private MemoryPool.Account reserve(int bytes) {
-        MemoryPool.Account memory = session.account();
-        memory.reserve(ENTRY_BYTES + (long) BYTES_PER_BYTE * bytes);
-        return memory;
     }
 
     private static SqlType parameterType(int oid) {
@@ -180,44 +186,47 @@ final class QueryProtocol implements AutoCloseable {
 
     private void bind(Message message) throws IOException {
         String name = message.string();
-        Prepared prepared = prepared(message.string());
-        List<SqlType> types = prepared.description.parameters();
+        PreparedStatements.Prepared prepared = session.prepared().get(message.string());
+        List<SqlType> types = prepared.description().parameters();
         IntPredicate binary = formats(message, types.size());
         int count = message.count();
         if (count != types.size()) {
             throw Message.violation("bind message supplies " + count
                     + " parameters, but the prepared statement requires " + types.size());
         }
+        session.checkNotFailed(prepared.statement());
         List<Object> values = new ArrayList<>();
         for (SqlType type : types) {
-            byte[] bytes = message.value();
-            values.add(
-                    bytes == null
-                            ? null
-                            : binary.test(values.size())
-                                    ? BinaryFormat.decode(type, bytes)
-                                    : TextFormat.parse(
-                                            type,
-                                            TextFormat.decodeUtf8(bytes, 0, bytes.length),
-                                            session.settings().zone()));
+            values.add(parameter(type, message.value(), binary.test(values.size())));
         }
-        List<Column> columns = prepared.description.columns();
+        List<Column> columns = prepared.statement() instanceof Statement.Fetch
+                ? session.describe(prepared.statement(), types).columns()
+                : prepared.description().columns();
         IntPredicate resultFormats = formats(message, columns == null ? 0 : columns.size());
         message.end();
         if (!name.isEmpty() && portals.containsKey(name)) {
             throw SqlState.DUPLICATE_CURSOR.error("portal \"" + name + "\" already exists");
         }
         closePortal(name);
-        portals.put(
-                name,
-                new Portal(
-                        prepared.statement,
-                        prepared.text,
-                        Parameters.of(types, values),
-                        columns,
-                        resultFormats,
-                        reserve(message.size())));
+        Portal portal = new Portal(
+                session, prepared.statement(), prepared.text(), Parameters.of(types, values), columns, resultFormats);
+        // A named portal may outlast its statement.
+        portal.memory.reserve(PreparedStatements.bytesFor(
+                (long) message.size() + (name.isEmpty() ? 0 : prepared.text().length())));
+        portals.put(name, portal);
         out.send('2');
+    }
+
+    private Object parameter(SqlType type, byte[] bytes, boolean binary) {
+        if (bytes == null) {
+            return null;
+        }
+        return binary
+                ? BinaryFormat.decode(type, Transcoding.convert(type, bytes, out.charset, UTF_8))
+                : TextFormat.parse(
+                        type,
+                        Transcoding.decode(bytes, 0, bytes.length, out.charset),
+                        session.settings().zone());
     }
 
     /** Reads format codes: none for text, one for all values, or one for each. */
@@ -240,11 +249,16 @@ final class QueryProtocol implements AutoCloseable {
 
     private void describe(Message message) throws IOException {
         if (!isStatement(message)) {
-            Portal portal = portal(message.string());
-            out.rowDescription(portal.columns, portal.binary);
+            String name = message.string();
+            if (!portals.containsKey(name) && session.cursors().columns(name) != null) {
+                out.rowDescription(session.cursors().columns(name), _ -> false);
+            } else {
+                out.rowDescription(portal(name).columns, portal(name).binary);
+            }
             return;
         }
-        Session.Description description = prepared(message.string()).description;
+        Session.Description description =
+                session.prepared().get(message.string()).description();
         out.int16(description.parameters().size());
         for (SqlType type : description.parameters()) {
             out.int32(type.oid());
@@ -253,60 +267,68 @@ final class QueryProtocol implements AutoCloseable {
         out.rowDescription(description.columns(), _ -> false);
     }
 
-    private void execute(Portal portal, int limit) throws IOException {
+    private void execute(String name, int limit) throws IOException {
+        Portal portal = portal(name);
         currentText = portal.text;
         if (portal.statement == null) {
             out.send('I');
-        } else {
+            return;
+        }
+        session.checkNotFailed(portal.statement);
+        if (portal.isSpent()) {
+            throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error("portal \"" + name + "\" cannot be run");
+        }
+        try {
             run(portal, limit, false);
+        } catch (RuntimeException | Error e) {
+            closePortal(name);
+            throw e;
         }
     }
 
     private void run(Portal portal, int limit, boolean describe) throws IOException {
         running = portal;
         try {
+            session.activity().start(portal.text, portal.statement, portal.cancellation);
             if (clientGone) {
                 clientGone();
             }
-            Result result = portal.start(session);
-            if (describe && result.cursor() != null) {
-                out.rowDescription(result.columns(), portal.binary);
+            if (portal.statement instanceof Statement.EndTransaction && session.status() != Session.Status.IDLE) {
+                closePortals();
             }
-            if (!describe && !oids(result.columns()).equals(oids(portal.columns))) {
+            Result result = portal.start();
+            out.charset = session.settings().charset();
+            List<Column> columns =
+                    result.cursor() == null || portal.statement instanceof Statement.CopyOut ? null : result.columns();
+            if (describe && columns != null) {
+                out.rowDescription(columns, portal.binary);
+            }
+            if (!describe && !haveSameTypes(columns, portal.columns)) {
                 throw SqlState.FEATURE_NOT_SUPPORTED.error("cached plan must not change result type");
             }
-            if (portal.statement instanceof Statement.Deallocate(String name) && name != null) {
-                prepared(name);
-                forget(name);
-            } else if (result.tag().equals("DEALLOCATE ALL") || result.tag().equals("DISCARD ALL")) {
-                List.copyOf(statements.keySet()).forEach(this::forget);
-            }
-            portal.send(session, out, limit);
+            portal.send(out, limit);
         } finally {
             running = null;
         }
     }
 
-    private static List<Integer> oids(List<Column> columns) {
-        return columns == null
-                ? List.of()
-                : columns.stream().map(column -> column.type().oid()).toList();
+    /** Null stands for no columns. */
+    private static boolean haveSameTypes(List<Column> first, List<Column> second) {
+        int count = first == null ? 0 : first.size();
+        boolean same = count == (second == null ? 0 : second.size());
+        for (int i = 0; same && i < count; i++) {
+            same = first.get(i).type().oid() == second.get(i).type().oid();
+        }
+        return same;
     }
 
     private void close(Message message) throws IOException {
         if (isStatement(message)) {
-            forget(message.string());
+            session.prepared().remove(message.string());
         } else {
             closePortal(message.string());
         }
         out.send('3');
-    }
-
-    private Prepared prepared(String name) {
-        if (!statements.containsKey(name)) {
-            throw SqlState.INVALID_SQL_STATEMENT_NAME.error("prepared statement \"" + name + "\" does not exist");
-        }
-        return statements.get(name);
     }
 
     private Portal portal(String name) {
@@ -314,10 +336,6 @@ final class QueryProtocol implements AutoCloseable {
             throw SqlState.INVALID_CURSOR_NAME.error("portal \"" + name + "\" does not exist");
         }
         return portals.get(name);
-    }
-
-    private void forget(String name) {
-        Optional.ofNullable(statements.remove(name)).ifPresent(prepared -> prepared.memory.close());
     }
 
     private void closePortal(String name) {

@@ -1,13 +1,11 @@
 package io.millrace.sql.wire;
 
-import io.millrace.sql.catalog.Backend;
-import io.millrace.sql.session.SqlLimits;
+import io.millrace.sql.session.Sessions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -16,45 +14,35 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listener for PostgreSQL clients. Each connection has a virtual thread. */
+/** The listener for PostgreSQL clients. Each connection has a platform thread, so that no statement occupies a carrier of the broker's virtual threads. */
 public final class SqlServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
     /** Sockets beyond the limit on sessions, for cancel requests and for telling a client about that limit. */
     private static final int SPARE_SOCKETS = 100;
 
-    private static final int LOGIN_CHECK_MILLIS = 5000;
-
     final Authenticator authenticator;
-    final Backend.Factory backends;
-    final SqlLimits limits;
-    final Semaphore sessions;
+    final Sessions sessions;
+    final Semaphore slots;
 
     private final ServerSocket listener;
     private final Predicate<InetAddress> local;
     private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** @param local whether an address is that of a client on this machine */
-    SqlServer(
-            InetSocketAddress address,
-            Authenticator authenticator,
-            Backend.Factory backends,
-            SqlLimits limits,
-            Predicate<InetAddress> local)
+    SqlServer(InetSocketAddress address, Authenticator authenticator, Sessions sessions, Predicate<InetAddress> local)
             throws IOException {
         this.authenticator = authenticator;
-        this.backends = backends;
-        this.limits = limits;
+        this.sessions = sessions;
         this.local = local;
-        sessions = new Semaphore(limits.connections());
+        slots = new Semaphore(sessions.limits.connections());
         listener = new ServerSocket(address.getPort(), SPARE_SOCKETS, address.getAddress());
     }
 
     /** @throws IOException if the address cannot be bound */
-    public static SqlServer start(
-            InetSocketAddress address, Authenticator authenticator, Backend.Factory backends, SqlLimits limits)
+    public static SqlServer start(InetSocketAddress address, Authenticator authenticator, Sessions sessions)
             throws IOException {
-        return new SqlServer(address, authenticator, backends, limits, InetAddress::isLoopbackAddress).start();
+        return new SqlServer(address, authenticator, sessions, InetAddress::isLoopbackAddress).start();
     }
 
     SqlServer start() {
@@ -71,17 +59,9 @@ public final class SqlServer implements AutoCloseable {
     }
 
     private void listen() {
-        long lastCheck = System.nanoTime();
         while (!listener.isClosed()) {
             try {
-                if (System.nanoTime() - lastCheck >= TimeUnit.MILLISECONDS.toNanos(LOGIN_CHECK_MILLIS)) {
-                    lastCheck = System.nanoTime();
-                    connections.forEach(ClientConnection::checkLogin);
-                }
-                listener.setSoTimeout(connections.isEmpty() ? 0 : LOGIN_CHECK_MILLIS);
                 accept(listener.accept());
-            } catch (SocketTimeoutException e) {
-                // It is time to check the logins.
             } catch (IOException | RuntimeException e) {
                 if (!listener.isClosed()) {
                     LOG.warn("Could not accept an SQL connection: {}", e.toString());
@@ -94,18 +74,25 @@ public final class SqlServer implements AutoCloseable {
 
     private void accept(Socket socket) {
         ClientConnection connection = new ClientConnection(this, socket);
-        if (connections.size() >= (long) limits.connections() + SPARE_SOCKETS) {
+        if (connections.size() >= (long) sessions.limits.connections() + SPARE_SOCKETS) {
             connection.close();
             return;
         }
         connections.add(connection);
-        Thread.ofVirtual().name("sql-connection").start(() -> {
-            try {
-                connection.run();
-            } finally {
-                connections.remove(connection);
-            }
-        });
+        try {
+            Thread.ofPlatform().daemon().name("sql-connection").start(() -> {
+                try {
+                    connection.run();
+                } finally {
+                    connections.remove(connection);
+                }
+            });
+        } catch (OutOfMemoryError e) {
+            connections.remove(connection);
+            connection.close();
+            throw new IllegalStateException(
+                    "the operating system allows no more threads; lower sql.max.connections", e);
+        }
     }
 
     void cancel(int processId, int secret) {

@@ -2,9 +2,11 @@ package io.millrace.sql.wire;
 
 import io.millrace.sql.catalog.Caller;
 import io.millrace.sql.type.SqlState;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,12 +24,14 @@ import javax.net.ssl.SSLSocket;
 /** The start of a connection: encryption, the startup message and the password. */
 final class Startup {
 
-    private static final int MAX_MESSAGE_BYTES = 10_000;
+    static final int MAX_MESSAGE_BYTES = 10_000;
+    static final String ALPN = "postgresql";
+
+    private static final int TLS_HANDSHAKE = 0x16;
     private static final int CANCEL_REQUEST = 80_877_102;
     private static final int TLS_REQUEST = 80_877_103;
     private static final int GSS_REQUEST = 80_877_104;
-    private static final int CLEARTEXT_PASSWORD = 3;
-    private static final Pattern OPTION = Pattern.compile("\\s*+(?:-c\\s*+|--)([\\w.-]++)=(\\S*+)\\s*+");
+    private static final Pattern OPTION = Pattern.compile("\\s*+(?:-c\\s*+|--)([\\w.-]++)=((?:\\\\.|\\S)*+)\\s*+");
 
     /** Unbuffered, so that no bytes from before the TLS handshake can be taken for encrypted ones. */
     DataInputStream in;
@@ -35,7 +39,9 @@ final class Startup {
     MessageWriter out;
     String user;
     String database;
+    /** Null on a node that is not secured. */
     String credentialVersion;
+
     final Map<String, String> settings = new LinkedHashMap<>();
 
     private final Authenticator authenticator;
@@ -61,6 +67,9 @@ final class Startup {
      */
     Caller run(BiConsumer<Integer, Integer> canceller) throws IOException {
         Set<Integer> requested = new HashSet<>();
+        if (startsWithHandshake()) {
+            requested.addAll(Set.of(TLS_REQUEST, GSS_REQUEST));
+        }
         while (true) {
             Message message = Message.readStartup(in, MAX_MESSAGE_BYTES);
             int code = message.int32();
@@ -75,9 +84,33 @@ final class Startup {
             Optional<SSLContext> tls = code == TLS_REQUEST ? authenticator.tls() : Optional.empty();
             socket.getOutputStream().write(tls.isPresent() ? 'S' : 'N');
             if (tls.isPresent()) {
-                use(tls.orElseThrow().getSocketFactory().createSocket(socket, null, true));
+                encrypt(tls.orElseThrow(), null);
             }
         }
+    }
+
+    /** Since PostgreSQL 17, a client may begin with TLS. It must then name the protocol. */
+    private boolean startsWithHandshake() throws IOException {
+        byte[] first = {in.readByte()};
+        if (first[0] != TLS_HANDSHAKE) {
+            PushbackInputStream rest = new PushbackInputStream(in);
+            rest.unread(first);
+            in = new DataInputStream(rest);
+            return false;
+        }
+        SSLContext tls = authenticator.tls().orElseThrow(() -> new IOException("the node has no certificate"));
+        if (!ALPN.equals(encrypt(tls, new ByteArrayInputStream(first)).getApplicationProtocol())) {
+            throw new IOException("a direct TLS connection needs ALPN");
+        }
+        return true;
+    }
+
+    private SSLSocket encrypt(SSLContext context, InputStream consumed) throws IOException {
+        SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(socket, consumed, true);
+        tls.setHandshakeApplicationProtocolSelector((_, offered) -> offered.contains(ALPN) ? ALPN : "");
+        tls.startHandshake();
+        use(tls);
+        return tls;
     }
 
     private void readParameters(int version, Message message) throws IOException {
@@ -119,7 +152,7 @@ final class Startup {
             if (!option.region(at, options.length()).lookingAt()) {
                 throw SqlState.SYNTAX_ERROR.error("the startup options must have the form -c name=value");
             }
-            settings.put(option.group(1).replace('-', '_'), option.group(2));
+            settings.put(option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1"));
         }
     }
 
@@ -136,21 +169,8 @@ final class Startup {
             throw SqlState.INVALID_AUTHORIZATION.error(
                     "connections from other machines need TLS; use sslmode=verify-full");
         }
-        out.int32(CLEARTEXT_PASSWORD).send('R');
-        out.flush();
-        Message reply = Message.read(in, MAX_MESSAGE_BYTES);
-        if (reply == null) {
-            throw new EOFException();
-        }
-        if (reply.type != 'p') {
-            throw Message.violation("expected a password message");
-        }
         credentialVersion = authenticator.credentialVersion(user);
-        return new Caller(
-                authenticator
-                        .logIn(user, reply.string(), host)
-                        .orElseThrow(() -> SqlState.INVALID_PASSWORD.error(
-                                "password authentication failed for user \"" + user + "\"")),
-                host);
+        SSLSocket tls = socket instanceof SSLSocket encrypted ? encrypted : null;
+        return new Caller(new Login(in, out, tls, authenticator, user, host).run(), host);
     }
 }

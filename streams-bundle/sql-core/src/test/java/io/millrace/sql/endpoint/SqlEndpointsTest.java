@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.session.MemoryBackend;
+import io.millrace.sql.session.Sessions;
 import io.millrace.sql.session.SqlLimits;
 import io.millrace.sql.wire.Authenticator;
 import io.millrace.sql.wire.SqlServer;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class SqlEndpointsTest {
 
     private static SqlServer listen(String address, boolean given) throws IOException {
-        return SqlEndpoints.listen(address, given, Authenticator.NONE, _ -> new MemoryBackend(), SqlLimits.DEFAULT);
+        return SqlEndpoints.listen(
+                address, given, Authenticator.NONE, new Sessions(_ -> new MemoryBackend(), SqlLimits.DEFAULT));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.millrace.sql.catalog.Caller;
 import io.millrace.sql.exec.MemoryPool;
 import io.millrace.sql.session.MemoryBackend;
+import io.millrace.sql.session.Sessions;
 import io.millrace.sql.session.SqlLimits;
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -56,11 +57,12 @@ class SqlServerTest {
         server = new SqlServer(
                         ANY_PORT,
                         authenticator,
-                        caller -> {
-                            callers.add(caller);
-                            return backend;
-                        },
-                        limits,
+                        new Sessions(
+                                caller -> {
+                                    callers.add(caller);
+                                    return backend;
+                                },
+                                limits),
                         _ -> local)
                 .start();
     }
@@ -167,19 +169,20 @@ class SqlServerTest {
     }
 
     @Test
-    void aTransactionFetchesInPartsAndCannotChangeAnything() throws Exception {
+    void aReadOnlyTransactionFetchesInPartsAndCannotChangeAnything() throws Exception {
         start(Authenticator.NONE, true);
         try (Connection connection = connect("");
                 java.sql.Statement statement = connection.createStatement()) {
             statement.execute("create table t (a int)");
             assertThat(statement.executeUpdate("insert into t values (1), (2)")).isEqualTo(2);
+            connection.setReadOnly(true);
             connection.setAutoCommit(false);
             statement.setFetchSize(2);
             ResultSet endless = statement.executeQuery("select generate_series(1, 9000000000000)");
             for (int i = 1; i <= 5 && endless.next(); i++) {
                 assertThat(endless.getInt(1)).isEqualTo(i);
             }
-            assertThat(state(() -> statement.execute("delete from t"))).isEqualTo("25001");
+            assertThat(state(() -> statement.execute("delete from t"))).isEqualTo("25006");
             assertThat(state(() -> statement.execute("select 1"))).isEqualTo("25P02");
             connection.rollback();
             assertThat(column(statement.executeQuery("table t"), "a")).containsExactly("1", "2");

@@ -88,13 +88,23 @@ statement
     | SHOW (TIME ZONE | TRANSACTION ISOLATION LEVEL | ALL | qualifiedName)                    # showSetting
     | SET SESSION CHARACTERISTICS AS TRANSACTION transactionMode+                             # setTransaction
     | SET TRANSACTION transactionMode+                                                        # setTransaction
-    | SET SESSION? TIME ZONE (DEFAULT | LOCAL | optionValue)                                  # setTimeZone
-    | SET SESSION? qualifiedName (TO | '=') (DEFAULT | optionValue (',' optionValue)*)        # setSetting
+    | SET (SESSION | local=LOCAL)? TIME ZONE (DEFAULT | LOCAL | optionValue)                  # setTimeZone
+    | SET (SESSION | local=LOCAL)? qualifiedName (TO | '=')
+        (DEFAULT | optionValue (',' optionValue)*)                                            # setSetting
     | (RESET (TIME ZONE | ALL | qualifiedName) | DISCARD ALL)                                 # reset
     | DEALLOCATE PREPARE? (ALL | name)                                                        # deallocate
     | (BEGIN (WORK | TRANSACTION)? | START TRANSACTION) transactionMode*                      # begin
     | (COMMIT | END) (WORK | TRANSACTION)?                                                    # commit
-    | (ROLLBACK | ABORT) (WORK | TRANSACTION)?                                                # rollback
+    | (ROLLBACK | ABORT) (WORK | TRANSACTION)? (TO SAVEPOINT? name)?                          # rollback
+    | SAVEPOINT name                                                                          # savepoint
+    | RELEASE SAVEPOINT? name                                                                 # release
+    | PREPARE name ('(' typeName (',' typeName)* ')')? AS statement                           # prepare
+    | EXECUTE name ('(' expression (',' expression)* ')')?                                    # execute
+    | DECLARE name+ CURSOR ((WITH | WITHOUT) HOLD)? FOR statement                             # declareCursor
+    | (FETCH | MOVE) direction=name? (ALL | minus='-'? NUMBER)? (FROM | IN)? cursor=name      # fetchCursor
+    | CLOSE (ALL | name)                                                                      # closeCursor
+    | COPY (qualifiedName nameList? | '(' statement ')') (TO | FROM) (target=name | string)
+        WITH? ('(' copyOption (',' copyOption)* ')' | copyWord*)                              # copy
     ;
 
 objectKind : SOURCE | TABLE | MATERIALIZED? VIEW | SINK ;
@@ -125,6 +135,10 @@ onConflict
     ;
 
 returning : RETURNING selectItem (',' selectItem)* ;
+
+copyOption : label (optionValue | star='*' | nameList)? ;
+
+copyWord : label | string | '*' | ',' ;
 
 transactionMode
     : ','? (ISOLATION LEVEL (READ (COMMITTED | UNCOMMITTED) | REPEATABLE READ | SERIALIZABLE) | READ (ONLY | WRITE))
@@ -306,6 +320,7 @@ unreserved
     | SERIALIZABLE | SESSION | SET | SETS | SHOW | SINK | SINKS | SOURCE | SOURCES | START | SUBSCRIBE | SUBSTRING
     | SYSTEM_TIME | TABLES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
     | UNCOMMITTED | UNKNOWN | UPDATE | VALUES | VARYING | VIEW | VIEWS | WATERMARK | WITHIN | WITHOUT | WORK
+    | COPY | CURSOR | DECLARE | EXECUTE | HOLD | MOVE | RELEASE | SAVEPOINT
     | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH | PAUSE | RENAME | RESUME | CONCURRENTLY | CONFLICT | DO | INDEX | NOTHING
     ;
 
@@ -313,6 +328,8 @@ unreserved
 
 CONCURRENTLY : 'CONCURRENTLY'; CONFLICT : 'CONFLICT'; DO : 'DO'; INDEX : 'INDEX'; NOTHING : 'NOTHING';
 ADD : 'ADD'; ALTER : 'ALTER'; REFRESH : 'REFRESH'; PAUSE : 'PAUSE'; RENAME : 'RENAME'; RESUME : 'RESUME';
+COPY : 'COPY'; CURSOR : 'CURSOR'; DECLARE : 'DECLARE'; EXECUTE : 'EXECUTE'; HOLD : 'HOLD'; MOVE : 'MOVE';
+RELEASE : 'RELEASE'; SAVEPOINT : 'SAVEPOINT';
 ABORT : 'ABORT'; ALL : 'ALL'; AND : 'AND'; ANY : 'ANY'; APPEND : 'APPEND'; ARRAY : 'ARRAY'; AS : 'AS'; ASC : 'ASC';
 AT : 'AT'; BEGIN : 'BEGIN'; BETWEEN : 'BETWEEN'; BOTH : 'BOTH'; BY : 'BY'; CASCADE : 'CASCADE'; CASE : 'CASE';
 CAST : 'CAST'; CHAR : 'CHAR'; CHARACTER : 'CHARACTER'; CHARACTERISTICS : 'CHARACTERISTICS'; CHECK : 'CHECK';
