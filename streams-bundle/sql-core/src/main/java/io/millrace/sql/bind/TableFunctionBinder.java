@@ -74,7 +74,7 @@ final class TableFunctionBinder {
         }
         Plan plan = new Plan.Expand(Plan.SINGLE_ROW, calls, function.ordinality(), false);
         if (!name.contains("_array_elements")) {
-            return result(plan, names);
+            return result(plan, name.equals("pg_get_keywords") ? List.of("word") : names);
         }
         // The column is called value, and the table's name stands for it as well.
         FromBinder.Bound bound = result(plan, List.of("value"));

@@ -37,6 +37,8 @@ final class CatalogFunctions {
         routines.strict("pg_partition_ancestors(regclass) setof regclass", _ -> List.of());
         routines.strict("pg_my_temp_schema() oid", _ -> 0L);
         routines.unary("pg_is_other_temp_schema(oid) bool", _ -> false);
+        // Connection pools call this before they reuse a session, which cannot hold such locks here.
+        routines.strict("pg_advisory_unlock_all() text", _ -> "");
         // The size of a topic is not known here.
         routines.strict(
                 "pg_table_size,pg_relation_size,pg_total_relation_size,pg_indexes_size(regclass) int8", _ -> null);
