@@ -76,6 +76,17 @@ final class LogBackend implements Backend {
     }
 
     @Override
+    public String objectId(RelationName name) {
+        return reporting(
+                () -> resources.catalog.read().owner(name).map(CatalogEntry::id).orElse(null));
+    }
+
+    @Override
+    public boolean managesSessions() {
+        return permissions.managesSessions();
+    }
+
+    @Override
     public List<Relation> relations() {
         return reporting(relations::declared);
     }

@@ -82,6 +82,10 @@ public record Permissions(Node node, Identity identity) {
         }
     }
 
+    public boolean managesSessions() {
+        return allows(Access.Wish.ofCluster("ALTER"));
+    }
+
     public boolean seesConnectors() {
         return allows(Access.Wish.ofCluster("DESCRIBE_CONFIGS"));
     }
