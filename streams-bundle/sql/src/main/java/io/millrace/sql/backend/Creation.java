@@ -37,7 +37,9 @@ import java.util.stream.Stream;
 /** Turns CREATE statements into objects, and checks that the caller may have them. */
 record Creation(Resources resources, Permissions permissions, Relations relations, Execution execution) {
 
-    static final String[] JOB_OPTIONS = {"partitions", "commit_interval_ms", "idle_timeout_ms", "retention_ms", "wait"};
+    static final String[] JOB_OPTIONS = {
+        "partitions", "commit_interval_ms", "idle_timeout_ms", "idle_advance", "retention_ms", "wait"
+    };
     private static final int MAX_PARTITIONS = 256;
     private static final long COMMIT_MILLIS = 50;
     private static final long IDLE_TIMEOUT_MILLIS = 10_000;
@@ -182,6 +184,9 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     /** A view is transactional if all of its inputs have epochs, and no watermark changes it between them. */
     Dataflow plan(Plan plan, DataflowPlanner.Target target, boolean emitOnClose) {
         Dataflow eventual = DataflowPlanner.plan(plan, this::input, target, emitOnClose);
+        if (eventual.needsUpgrade()) {
+            new Upgrade(resources).require("a view with the current time or with windows in a time zone");
+        }
         Catalog catalog = resources.catalog.read();
         Set<Boolean> covered = new HashSet<>();
         Plans.visit(plan, node -> {
@@ -190,7 +195,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
             }
         });
         return covered.equals(Set.of(true))
-                        && !eventual.hasWatermark()
+                        && eventual.followsCommits()
                         && resources.epochs().areSupported()
                 ? DataflowPlanner.plan(
                         plan,
@@ -223,12 +228,19 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                 resources.topics.set(topic, NodeEpochs.COMPACTION_LAG, NodeEpochs.COMPACTION_LAG_MILLIS);
             }
         }
+        boolean idleAdvance = options.choice("idle_advance", "false", "true").equals("true");
+        if (idleAdvance && !dataflow.hasWatermark()) {
+            throw SqlState.INVALID_PARAMETER_VALUE.error("option idle_advance needs a view that uses a WATERMARK");
+        } else if (idleAdvance) {
+            new Upgrade(resources).require("option idle_advance");
+        }
         return new ViewJob(
                 CatalogEntry.workerName(name, id),
                 dataflow,
                 permissions.identity(),
                 options.number("commit_interval_ms", COMMIT_MILLIS, 1, 60_000),
-                options.number("idle_timeout_ms", IDLE_TIMEOUT_MILLIS, 100, Long.MAX_VALUE));
+                options.number("idle_timeout_ms", IDLE_TIMEOUT_MILLIS, 100, Long.MAX_VALUE),
+                idleAdvance);
     }
 
     Result materializedView(Command.CreateMaterializedView create) {

@@ -7,6 +7,7 @@ import io.millrace.sql.catalog.Result;
 import io.millrace.sql.database.SourceDatabase;
 import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.epoch.Snapshot;
+import io.millrace.sql.epoch.Ticks;
 import io.millrace.sql.epoch.Timeline;
 import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.Catalog;
@@ -111,6 +112,14 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
                     roots.putAll(resources.epochs().endEpoch(entry, execution.cancellation()));
                 }
             });
+        }
+        if (all.stream()
+                .map(CatalogEntry::dataflow)
+                .anyMatch(plan -> plan != null && plan.isTransactional() && plan.usesClock())) {
+            // The next millisecond is after every now() of an earlier statement.
+            long tick = Math.max(System.currentTimeMillis() + 1, Ticks.newest(resources.log.sync()));
+            resources.log.append(Ticks.at(tick));
+            roots.put(Ticks.ID, tick);
         }
         if (all.stream()
                 .anyMatch(entry -> entry.isDatabaseSource()
@@ -247,7 +256,11 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
         String job = entry.workerName();
         Supplier<Optional<String>> failure = () -> resources.rest.jobFailure(job);
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-        for (Set<String> topics : ViewJob.sources(job, entry.dataflow())) {
+        long start = System.currentTimeMillis();
+        List<Set<String>> sources = ViewJob.sources(job, entry.dataflow());
+        for (int stage = 0; stage < sources.size(); stage++) {
+            Set<String> topics = sources.get(stage);
+            long clock = entry.dataflow().usesClock(stage) ? start + 1 : 0;
             await(entry, () -> topics.stream().allMatch(resources.topics::exists), failure);
             Map<TopicPartition, Long> ends = new HashMap<>();
             topics.forEach(topic -> ends.putAll(ends(topic)));
@@ -256,7 +269,7 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
                     () -> {
                         committed.putAll(resources.topics.committed(job));
                         return ends.entrySet().stream()
-                                .allMatch(end -> hasReached(committed.get(end.getKey()), end.getValue()));
+                                .allMatch(end -> hasReached(committed.get(end.getKey()), end.getValue(), clock));
                     },
                     failure);
         }
@@ -265,10 +278,11 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
     }
 
     /** The engine commits the starting offsets without metadata, before a task has produced its first rows. */
-    private static boolean hasReached(OffsetAndMetadata committed, long end) {
+    private static boolean hasReached(OffsetAndMetadata committed, long end, long clock) {
         return committed != null
                 && committed.offset() >= end
-                && !committed.metadata().isEmpty();
+                && !committed.metadata().isEmpty()
+                && Problems.clock(committed.metadata()) >= clock;
     }
 
     /** The high watermarks, because the marker of a committed transaction may still be missing. */

@@ -167,7 +167,12 @@ final class Rebuilds {
                 .findFirst()
                 .map(config -> ViewJob.of(view.jobName(), config))
                 .ifPresent(old -> lifecycle.createJob(new ViewJob(
-                        old.name(), view.dataflow(), old.creator(), old.commitMillis(), old.idleTimeoutMillis())));
+                        old.name(),
+                        view.dataflow(),
+                        old.creator(),
+                        old.commitMillis(),
+                        old.idleTimeoutMillis(),
+                        old.idleAdvance())));
         for (String job : earlier) {
             lifecycle.removeJob(job);
             resources.topics.fenceJob(job);

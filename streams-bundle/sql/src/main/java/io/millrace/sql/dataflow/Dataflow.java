@@ -27,6 +27,8 @@ public record Dataflow(
 
     static final int VERSION = 1;
     static final int TRANSACTIONAL_VERSION = 2;
+    /** Has the clock, a lookup join or windows in a time zone. */
+    static final int TIME_VERSION = 3;
 
     /**
      * @param number how often the view was planned again, for wider columns or a new query
@@ -40,9 +42,9 @@ public record Dataflow(
 
     public static Dataflow parse(String json) {
         int stored = StoredJson.tree(json).path("version").asInt();
-        if (stored != VERSION && stored != TRANSACTIONAL_VERSION) {
+        if (stored < VERSION || stored > TIME_VERSION) {
             throw new IllegalArgumentException("its plan has version " + stored
-                    + ", and this release reads up to version " + TRANSACTIONAL_VERSION + "; upgrade the node");
+                    + ", and this release reads up to version " + TIME_VERSION + "; upgrade the node");
         }
         return StoredJson.read(json, Dataflow.class);
     }
@@ -94,6 +96,38 @@ public record Dataflow(
 
     public boolean hasWatermark() {
         return reads().anyMatch(read -> read.time() >= 0);
+    }
+
+    /** Whether its result depends only on the rows of its inputs and the time, and not on when they arrived. */
+    public boolean followsCommits() {
+        return !hasWatermark() && lookupTopics().isEmpty();
+    }
+
+    /** Whether the nodes of the previous release cannot run it. */
+    public boolean needsUpgrade() {
+        return version > TRANSACTIONAL_VERSION;
+    }
+
+    public boolean usesClock() {
+        return steps.stream().anyMatch(step -> step.operation() instanceof Operation.Clocked);
+    }
+
+    public boolean usesClock(int stage) {
+        return steps.stream().anyMatch(step -> step.stage() == stage && step.operation() instanceof Operation.Clocked);
+    }
+
+    /** The topics in which lookup joins find their rows. */
+    public Set<String> lookupTopics() {
+        return steps.stream()
+                .flatMap(step -> step.operation() instanceof Operation.LookupJoin join
+                        ? Stream.of(join.topic())
+                        : Stream.empty())
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether one task reads all partitions, because it must choose their order. */
+    public boolean readsInOneTask() {
+        return isTransactional() || !lookupTopics().isEmpty();
     }
 
     public Stream<Operation.Read> reads() {

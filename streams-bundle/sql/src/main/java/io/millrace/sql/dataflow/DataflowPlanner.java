@@ -4,6 +4,7 @@ import io.millrace.sql.catalog.TableDefinition;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.function.LocalWindows;
+import io.millrace.sql.operator.ClockSchedule;
 import io.millrace.sql.operator.Spelling;
 import io.millrace.sql.operator.TimeBound;
 import io.millrace.sql.plan.Expr;
@@ -69,7 +70,7 @@ public final class DataflowPlanner {
             Dataflow.Revision revision) {
         int inputPartitions = maxPartitions(plan, inputs);
         StepList steps = new StepList(
-                revision == null ? inputPartitions : 1,
+                revision == null && !hasLookup(plan) ? inputPartitions : 1,
                 target.partitions() > 0 ? target.partitions() : inputPartitions);
         DataflowPlanner planner = new DataflowPlanner(inputs, emitOnClose, steps);
         Changes result = planner.plan(plan);
@@ -91,15 +92,28 @@ public final class DataflowPlanner {
                         .orElse(1);
     }
 
+    private static boolean isLookup(Plan node) {
+        return node instanceof Plan.TemporalJoin join && join.asOf().equals(Expr.NOW);
+    }
+
+    private static boolean hasLookup(Plan plan) {
+        return isLookup(plan) || plan.inputs().stream().anyMatch(DataflowPlanner::hasLookup);
+    }
+
     private Changes plan(Plan plan) {
         if (Plans.expressions(plan).stream()
-                .anyMatch(expr -> Exprs.hasSubquery(expr)
-                        || Exprs.hasOuter(expr)
-                        || Exprs.isVolatile(expr)
-                        || Exprs.readsClock(expr))) {
+                .anyMatch(expr -> Exprs.hasSubquery(expr) || Exprs.hasOuter(expr) || Exprs.isVolatile(expr))) {
             throw SqlException.unsupported("this subquery or volatile function in a materialized view");
         }
         Plans.expressions(plan).forEach(ConstantArguments::check);
+        if (isLookup(plan)) {
+            return lookupJoin((Plan.TemporalJoin) plan);
+        }
+        if (ClockIsolation.readsClock(plan)) {
+            return plan instanceof Plan.Filter || plan instanceof Plan.Project
+                    ? clocked((Plan.Unary) plan)
+                    : plan(ClockIsolation.isolate(plan));
+        }
         return switch (plan) {
             case Plan.Scan scan -> read(scan);
             case Plan.Constant node ->
@@ -171,6 +185,26 @@ public final class DataflowPlanner {
                 keepsKey ? input.key() : null,
                 input.keyHolds(),
                 input.times());
+    }
+
+    /** Time retracts rows, so none of them is late any more. */
+    private Changes clocked(Plan.Unary node) {
+        ClockSchedule.check(Plans.expressions(node));
+        Changes input = plan(node.input());
+        int step = steps.add(input.stage(), new Operation.Clocked(detached(node)), input);
+        Changes timed = new Changes(
+                step, input.stage(), input.types(), false, input.hashed(), input.key(), input.keyHolds(), Map.of());
+        return node instanceof Plan.Project project ? timed.select(step, node.types(), project.expressions()) : timed;
+    }
+
+    private Changes lookupJoin(Plan.TemporalJoin node) {
+        RelationName table = JoinPlanner.Versions.of(node.right()).scan().relation();
+        return new JoinPlanner(steps)
+                .lookupJoin(
+                        node,
+                        plan(node.left()),
+                        plan(node.right()),
+                        inputs.apply(table).format().topic());
     }
 
     private Changes union(Plan.Union node) {

@@ -64,6 +64,8 @@ public record DataflowText(Dataflow dataflow) {
             case Operation.Join join ->
                 PlanText.line(join.node()) + state(join.interval() != null, "all rows of both sides");
             case Operation.TemporalJoin join -> PlanText.line(join.node()) + " [state: last version of each key]";
+            case Operation.LookupJoin join -> PlanText.line(join.node()) + " [state: rows of the right side]";
+            case Operation.Clocked clocked -> PlanText.line(clocked.node()) + " [state: rows that time can change]";
             case Operation.TopN top ->
                 PlanText.line(top.node())
                         + state(!top.windows().isEmpty(), top.retracting() ? "all rows" : "first rows");

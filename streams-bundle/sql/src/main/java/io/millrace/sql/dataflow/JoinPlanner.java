@@ -4,11 +4,11 @@ import io.millrace.sql.operator.JoinInterval;
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
-import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Plans joins, and derives the keys and times of their results. */
 record JoinPlanner(StepList steps) {
@@ -89,7 +89,9 @@ record JoinPlanner(StepList steps) {
                             Exprs.and(List.of(input.condition, input.overScan(filter.condition()))),
                             input.columns);
                 }
-                default -> throw SqlException.unsupported("FOR SYSTEM_TIME AS OF on anything but a table or source");
+                default ->
+                    throw SqlState.FEATURE_NOT_SUPPORTED.error(
+                            "FOR SYSTEM_TIME AS OF needs a table, source or materialized view; materialize the view");
             };
         }
 
@@ -98,13 +100,48 @@ record JoinPlanner(StepList steps) {
         }
     }
 
+    /** Both sides are in the one task that reads the topics, which can so put the right side first. */
+    Changes lookupJoin(Plan.TemporalJoin node, Changes left, Changes right, String topic) {
+        if (!left.appendOnly()) {
+            throw SqlState.FEATURE_NOT_SUPPORTED.error("FOR SYSTEM_TIME AS OF now() needs an append-only left side;"
+                    + " use a plain join for rows that can change");
+        }
+        if (left.stage() > 0) {
+            throw SqlState.FEATURE_NOT_SUPPORTED.error("FOR SYSTEM_TIME AS OF now() cannot follow a shuffle;"
+                    + " create the view WITH (partitions = 1), or make the left side a materialized view");
+        }
+        if (Stream.of(node.leftKeys(), node.rightKeys(), List.of(node.residual()))
+                .flatMap(List::stream)
+                .anyMatch(Exprs::readsClock)) {
+            throw ClockIsolation.inTemporalJoin();
+        }
+        Plan stored = new Plan.TemporalJoin(
+                node.outer(),
+                left.placeholder(),
+                right.placeholder(),
+                node.leftKeys(),
+                node.rightKeys(),
+                node.residual(),
+                node.asOf());
+        return new Changes(
+                steps.add(0, new Operation.LookupJoin(stored, topic), left, right),
+                0,
+                node.types(),
+                true,
+                null,
+                right.keyHolds() && right.isUniqueOn(node.rightKeys()) ? left.key() : null,
+                left.keyHolds(),
+                left.times());
+    }
+
     /** @param rightInput the scan of the versions, with their time */
     Changes temporalJoin(Plan.TemporalJoin node, Changes leftInput, Versions versions, Changes rightInput) {
         if (!rightInput.appendOnly() || rightInput.times().isEmpty()) {
             throw SqlState.FEATURE_NOT_SUPPORTED.error(
                     "FOR SYSTEM_TIME AS OF needs an append-only table or source with a WATERMARK, whose rows are the"
                             + " versions; "
-                            + versions.scan().relation() + " is not one");
+                            + versions.scan().relation()
+                            + " is not one. To join its current rows, write FOR SYSTEM_TIME AS OF now()");
         }
         if (!leftInput.appendOnly()
                 || !(node.asOf() instanceof Expr.Column asOf)

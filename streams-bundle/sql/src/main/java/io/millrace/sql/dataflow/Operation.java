@@ -34,6 +34,12 @@ public sealed interface Operation {
     record TemporalJoin(Plan node, List<Expr> rightColumns, TimeBound leftTime, TimeBound rightTime)
             implements Operation {}
 
+    /** A temporal join as of the time of processing. @param topic that of the right side */
+    record LookupJoin(Plan node, String topic) implements Operation {}
+
+    /** A filter or projection that reads the clock. */
+    record Clocked(Plan node) implements Operation {}
+
     record TopN(Plan node, boolean retracting, List<TimeBound> windows) implements Operation {}
 
     record WindowFunction(Plan node, List<Expr> partition, List<TimeBound> windows) implements Operation {}

@@ -2,6 +2,7 @@ package io.millrace.sql.dataflow;
 
 import io.millrace.sql.operator.TimeBound;
 import io.millrace.sql.plan.Expr;
+import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,6 +84,12 @@ final class StepList {
         return input.stage() == 0 ? input : shuffle(input, List.of(), input.stage() + 1);
     }
 
+    private static boolean needsTimeVersion(Operation operation) {
+        return operation instanceof Operation.Clocked
+                || operation instanceof Operation.LookupJoin
+                || (operation instanceof Operation.Stateless(Plan.TimeWindow window) && window.zone() != null);
+    }
+
     Dataflow finish(Dataflow.Revision revision) {
         for (int i = 0; i < steps.size(); i++) {
             if (steps.get(i).operation() instanceof Operation.Read read && !watermarked.contains(i)) {
@@ -90,7 +97,9 @@ final class StepList {
             }
         }
         return new Dataflow(
-                revision == null ? Dataflow.VERSION : Dataflow.TRANSACTIONAL_VERSION,
+                steps.stream().anyMatch(step -> needsTimeVersion(step.operation()))
+                        ? Dataflow.TIME_VERSION
+                        : revision == null ? Dataflow.VERSION : Dataflow.TRANSACTIONAL_VERSION,
                 List.copyOf(steps),
                 inputPartitions,
                 partitions,

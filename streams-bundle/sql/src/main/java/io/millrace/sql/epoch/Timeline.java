@@ -48,6 +48,9 @@ public final class Timeline {
     public synchronized void apply(long offset, EpochRecord record) {
         last.put(record.key(), record);
         switch (record) {
+            // The clocks of the nodes differ, and may step back.
+            case EpochRecord.Commit tick
+            when tick.ends().getOrDefault(Ticks.ID, Long.MAX_VALUE) < Ticks.newest(this) -> {}
             case EpochRecord.Commit commit ->
                 commit.ends().forEach((topic, end) -> {
                     if (newest(topic)

@@ -5,6 +5,7 @@ import io.millrace.sql.dataflow.Operation;
 import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.epoch.Epochs;
 import io.millrace.sql.epoch.Snapshot;
+import io.millrace.sql.epoch.Ticks;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Topics;
@@ -40,12 +41,14 @@ final class EpochFeed implements StepFeed {
 
     private long requestedAt;
 
+    private long requestedTick;
+
     EpochFeed(Dataflow dataflow, List<ViewInput> inputs, Epochs epochs, String resultKey, Saved saved) {
         this.resultKey = resultKey;
         this.epochs = epochs;
         this.inputs = inputs;
         this.ids = Exprs.map(inputs, input -> epochs.id(input.topic()));
-        this.topics = Set.copyOf(ids);
+        this.topics = Set.copyOf(dataflow.usesClock() ? Exprs.concat(ids, List.of(Ticks.ID)) : ids);
         this.compacted = dataflow.reads()
                 .map(Operation.Read::format)
                 .filter(format -> format.own() && !format.isAppendOnly())
@@ -69,9 +72,29 @@ final class EpochFeed implements StepFeed {
         return listener;
     }
 
+    /** Every view that uses the clock drives it. After a step back it stands still, and the epochs of data continue. */
+    void requestTick(long now) {
+        long tick = Math.max(Ticks.floor(now), Ticks.of(target));
+        // A lost tick is repeated a second later.
+        if (Ticks.floor(now) != requestedTick && tick > Ticks.newest(epochs.timeline())) {
+            requestedTick = Ticks.floor(now);
+            epochs.offer(Ticks.at(tick));
+        }
+    }
+
+    /** The last tick may be from views that were dropped long ago. */
+    private boolean awaitsFirstTick(long now) {
+        return target.equals(Snapshot.NONE)
+                && topics.contains(Ticks.ID)
+                && Ticks.newest(epochs.timeline()) < now - 2 * Ticks.INTERVAL_MILLIS;
+    }
+
     @Override
     public Outcome advance(long step, long now) {
         if (!open) {
+            if (awaitsFirstTick(now)) {
+                return Outcome.WAITING;
+            }
             previous = target;
             return aim(
                     () -> epochs.timeline()

@@ -27,6 +27,8 @@ final class ShuffleFeed implements StepFeed {
     static final byte PROGRESS = 1;
     /** The {@link Snapshot} at which the step ends, from the first stage to the last. */
     static final byte SNAPSHOT = 2;
+    /** The time of the step in epoch milliseconds, from the first stage to those that use the clock. */
+    static final byte CLOCK = 3;
 
     private final ViewInput input;
     private final Stage stage;
@@ -53,7 +55,8 @@ final class ShuffleFeed implements StepFeed {
     }
 
     static boolean sends(Dataflow dataflow, int from, int to) {
-        return dataflow.shuffles(from, to) || (from == 0 && to > 0 && to == dataflow.stages() - 1);
+        return dataflow.shuffles(from, to)
+                || (from == 0 && to > 0 && (to == dataflow.stages() - 1 || dataflow.usesClock(to)));
     }
 
     static int sender(int stage, int task) {
@@ -112,6 +115,8 @@ final class ShuffleFeed implements StepFeed {
         byte kind = content.get();
         if (kind == ROWS) {
             Shuffle.receive(content, stage::receiver, _ -> {});
+        } else if (kind == CLOCK) {
+            stage.moveClock(content.getLong());
         } else if (kind == SNAPSHOT) {
             snapshot = StoredJson.read(Utils.utf8(content), Snapshot.class);
         }

@@ -4,8 +4,10 @@ import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.Operation;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.operator.AggregateOperator;
+import io.millrace.sql.operator.ClockOperator;
 import io.millrace.sql.operator.Context;
 import io.millrace.sql.operator.JoinOperator;
+import io.millrace.sql.operator.LookupJoinOperator;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Receiver;
 import io.millrace.sql.operator.SessionOperator;
@@ -16,6 +18,7 @@ import io.millrace.sql.operator.WindowFunctionOperator;
 import io.millrace.sql.operator.WriteOperator;
 import io.millrace.sql.plan.Plan;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
@@ -37,6 +40,7 @@ final class Stage {
     private final Receiver[] receivers;
 
     private final Deque<Operator> operators = new ArrayDeque<>();
+    private final List<ClockOperator> clocked = new ArrayList<>();
 
     Stage(ViewJob job, int number, int task, Context context, Sender sender, WriteOperator.Target result) {
         this.result = result;
@@ -87,6 +91,11 @@ final class Stage {
                         op.rightTime(),
                         context,
                         out);
+            case Operation.LookupJoin op -> new LookupJoinOperator(id, (Plan.TemporalJoin) op.node(), context, out);
+            case Operation.Clocked op -> {
+                clocked.addFirst(new ClockOperator(id, (Plan.Unary) op.node(), context, out));
+                yield clocked.getFirst();
+            }
             case Operation.TopN op ->
                 new TopNOperator(id, (Plan.TopN) op.node(), op.retracting(), op.windows(), context, out);
             case Operation.WindowFunction op ->
@@ -99,6 +108,31 @@ final class Stage {
 
     Receiver receiver(int step) {
         return receivers[step];
+    }
+
+    /** Called once the state is restored. */
+    void restoreClock() {
+        clocked.forEach(ClockOperator::restore);
+    }
+
+    /** The caller must then call {@link #followClock} until it returns false, before any record or later time. */
+    void moveClock(long millis) {
+        clocked.forEach(operator -> operator.moveTo(millis));
+    }
+
+    /** Revisits one row for which the time has come, and returns false if there is none. */
+    boolean followClock() {
+        for (int i = 0; i < clocked.size(); i++) {
+            if (clocked.get(i).work()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The time for which the rows are complete; 0 if the stage does not use the clock. */
+    long clock() {
+        return clocked.stream().mapToLong(ClockOperator::settled).min().orElse(0);
     }
 
     void initialize() {

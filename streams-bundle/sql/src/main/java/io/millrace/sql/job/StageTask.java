@@ -59,9 +59,10 @@ abstract class StageTask implements Task {
         return inputs.stream().anyMatch(ViewInput::hasMoved);
     }
 
-    /** The first input commits the counts. */
-    final void flushInputs() {
-        inputs.forEach(input -> input.flush(input == inputs.getFirst() ? context.problems() : Problems.NONE));
+    /** The first input commits the counts. @param clock see {@link Problems#encode(long)} */
+    final void flushInputs(long clock) {
+        inputs.forEach(
+                input -> input.flush((input == inputs.getFirst() ? context.problems() : Problems.NONE).encode(clock)));
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.millrace.sql.job;
 
 import io.millrace.sql.dataflow.StoredJson;
+import io.millrace.sql.epoch.Ticks;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.state.SpillBuffer;
 import io.millrace.sql.state.State;
 import io.millrace.streams.flow.Output;
 import io.millrace.streams.flow.UnrecoverableException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -25,6 +27,12 @@ final class TransactionalTask extends StageTask {
     private final Host host;
     private final Stage stage;
     private final int lastStage;
+    /** Whether this is the first stage of a view that uses the clock. */
+    private final boolean ticks;
+
+    /** The last time that this run has told the stages. */
+    private long clock;
+
     private StepFeed feed;
     /** Null unless this is the last stage. */
     private ResultWriter writer;
@@ -42,6 +50,7 @@ final class TransactionalTask extends StageTask {
         super(job, stageNumber, partition, partitions, output, host);
         this.host = host;
         this.lastStage = job.dataflow().stages() - 1;
+        this.ticks = stageNumber == 0 && job.dataflow().usesClock();
         this.stage = new Stage(
                 job,
                 stageNumber,
@@ -72,6 +81,7 @@ final class TransactionalTask extends StageTask {
         step = start.step;
         announcedStep = step;
         context.restore(start.problems);
+        stage.restoreClock();
         context.setWatermark(Watermarks.UNBOUNDED);
         if (stageNumber == 0) {
             inputs.forEach(input -> input.addSources(job, host, context, (id, _) -> stage.receiver(id)));
@@ -105,9 +115,17 @@ final class TransactionalTask extends StageTask {
     public boolean tick(long time) {
         now = time;
         inputs.forEach(input -> input.follow(time));
+        if (ticks && feed instanceof EpochFeed first) {
+            first.requestTick(time);
+        }
         boolean requests = !commitRequested && hasMoved();
         commitRequested |= requests;
         return requests;
+    }
+
+    @Override
+    public long nextTick() {
+        return ticks ? Ticks.floor(now) + Ticks.INTERVAL_MILLIS : Long.MAX_VALUE;
     }
 
     @Override
@@ -116,7 +134,13 @@ final class TransactionalTask extends StageTask {
             if (writer != null && writer.work(now)) {
                 return done + 1;
             }
+            if (stage.followClock()) {
+                continue;
+            }
             StepFeed.Outcome outcome = feed.advance(step, now);
+            if (ticks && outcome == StepFeed.Outcome.PROGRESS && Ticks.of(feed.snapshot()) > clock) {
+                announceClock(Ticks.of(feed.snapshot()));
+            }
             if (outcome == StepFeed.Outcome.WAITING) {
                 return done;
             }
@@ -125,6 +149,22 @@ final class TransactionalTask extends StageTask {
             }
         }
         return max;
+    }
+
+    /** The time of a step precedes its rows, so that those that have already expired cause no work. */
+    private void announceClock(long time) {
+        clock = time;
+        stage.moveClock(time);
+        for (int later = 1; later <= lastStage; later++) {
+            int tasks = job.dataflow().usesClock(later) ? job.dataflow().tasks(later) : 0;
+            for (int task = 0; task < tasks; task++) {
+                send(
+                        later,
+                        task,
+                        ShuffleFeed.CLOCK,
+                        ByteBuffer.allocate(Long.BYTES).putLong(time).array());
+            }
+        }
     }
 
     private void completeStep() {
@@ -167,7 +207,7 @@ final class TransactionalTask extends StageTask {
             state.put(TASK_STATE, Utils.utf8(StoredJson.write(current)));
             saved = current;
         }
-        flushInputs();
+        flushInputs(0);
         commitRequested = false;
     }
 

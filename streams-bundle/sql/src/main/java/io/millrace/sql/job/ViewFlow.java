@@ -131,7 +131,7 @@ public final class ViewFlow implements FlowProgram, Flow {
     @Override
     public Layout layout(ToIntFunction<String> partitions) {
         for (String topic : reads()) {
-            if (!dataflow.isTransactional() && partitions.applyAsInt(topic) > dataflow.inputPartitions()) {
+            if (!dataflow.readsInOneTask() && partitions.applyAsInt(topic) > dataflow.inputPartitions()) {
                 throw new IllegalArgumentException("topic " + topic + " now has " + partitions.applyAsInt(topic)
                         + " partitions, but the view reads at most " + dataflow.inputPartitions()
                         + "; drop the view and create it again");

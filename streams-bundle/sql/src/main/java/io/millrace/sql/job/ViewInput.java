@@ -5,8 +5,8 @@ import io.millrace.sql.dataflow.Operation;
 import io.millrace.sql.format.RecordDecoder;
 import io.millrace.sql.format.RegistryJson;
 import io.millrace.sql.format.SchemaGuard;
+import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.operator.Context;
-import io.millrace.sql.operator.Problems;
 import io.millrace.sql.operator.Receiver;
 import io.millrace.sql.operator.SourceOperator;
 import io.millrace.sql.source.SourceTable;
@@ -70,7 +70,7 @@ final class ViewInput extends InputPartition {
                         : new ArrayList<>();
                 outs.add(receivers.apply(id, read));
                 if (outs.size() == 1) {
-                    addSource(id, read, job, host, context, all(outs));
+                    addSource(id, read, job, host, context, read.format().isAppendOnly() ? all(outs) : outs.getFirst());
                 }
             }
         }
@@ -87,6 +87,7 @@ final class ViewInput extends InputPartition {
                 read.format().isAppendOnly(),
                 context,
                 out);
+        source.forgetExpiredRows(read.format().envelope() == TopicFormat.Envelope.DEBEZIUM);
         readers.add(source::read);
         if (name.isPresent()) {
             String topicId = host.epochs().id(topic());
@@ -158,6 +159,10 @@ final class ViewInput extends InputPartition {
         return followsGap;
     }
 
+    boolean isDatabaseTable() {
+        return !followers.isEmpty();
+    }
+
     boolean precedesSnapshot(long end) {
         return table != null && table.offsets().precedesSnapshot(end);
     }
@@ -166,9 +171,9 @@ final class ViewInput extends InputPartition {
         return position() != flushedPosition;
     }
 
-    void flush(Problems problems) {
+    void flush(String newMetadata) {
         flushedPosition = position();
-        metadata = problems.encode();
+        metadata = newMetadata;
     }
 
     @Override

@@ -15,10 +15,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param creator           whose ACLs the job is held to; null if the node was not secured
  * @param idleTimeoutMillis after which a partition without records no longer holds back the watermark
+ * @param idleAdvance       whether the watermark of such a partition then follows the clock
  * @param standby           whether it replaces a running job, and so writes nothing before its swap's epoch
  */
 public record ViewJob(
-        String name, Dataflow dataflow, Identity creator, long commitMillis, long idleTimeoutMillis, boolean standby) {
+        String name,
+        Dataflow dataflow,
+        Identity creator,
+        long commitMillis,
+        long idleTimeoutMillis,
+        boolean idleAdvance,
+        boolean standby) {
 
     public static final String KIND = FlowHost.PREFIX + "sql";
 
@@ -26,16 +33,29 @@ public record ViewJob(
     private static final String CREATOR = "creator";
     private static final String COMMIT_INTERVAL = "commit.interval.ms";
     private static final String IDLE_TIMEOUT = "idle.timeout.ms";
+    private static final String IDLE_ADVANCE = "idle.advance";
     private static final String STANDBY = "standby";
 
-    public ViewJob(String name, Dataflow dataflow, Identity creator, long commitMillis, long idleTimeoutMillis) {
-        this(name, dataflow, creator, commitMillis, idleTimeoutMillis, false);
+    public ViewJob(
+            String name,
+            Dataflow dataflow,
+            Identity creator,
+            long commitMillis,
+            long idleTimeoutMillis,
+            boolean idleAdvance) {
+        this(name, dataflow, creator, commitMillis, idleTimeoutMillis, idleAdvance, false);
     }
 
     /** @param creator a login, or null */
     public static ViewJob standby(String name, Dataflow dataflow, String creator, long commitMillis) {
         return new ViewJob(
-                name, dataflow, creator == null ? null : Identity.parse(creator), commitMillis, Long.MAX_VALUE, true);
+                name,
+                dataflow,
+                creator == null ? null : Identity.parse(creator),
+                commitMillis,
+                Long.MAX_VALUE,
+                false,
+                true);
     }
 
     /** @throws IllegalArgumentException if the config is not a result of {@link #config} */
@@ -46,6 +66,7 @@ public record ViewJob(
                 config.containsKey(CREATOR) ? Identity.parse(config.get(CREATOR)) : null,
                 Long.parseLong(config.get(COMMIT_INTERVAL)),
                 Long.parseLong(config.get(IDLE_TIMEOUT)),
+                Boolean.parseBoolean(config.get(IDLE_ADVANCE)),
                 config.containsKey(STANDBY));
     }
 
@@ -63,6 +84,9 @@ public record ViewJob(
         if (standby) {
             config.put(STANDBY, "true");
         }
+        if (idleAdvance) {
+            config.put(IDLE_ADVANCE, "true");
+        }
         return config;
     }
 
@@ -79,9 +103,8 @@ public record ViewJob(
         return sources(name, dataflow);
     }
 
-    /** One task reads all inputs of a transactional view. */
     int taskOf(TopicPartition partition) {
-        return dataflow.isTransactional() && dataflow.topics().contains(partition.topic()) ? 0 : partition.partition();
+        return dataflow.readsInOneTask() && dataflow.topics().contains(partition.topic()) ? 0 : partition.partition();
     }
 
     String shuffleTopic(int stage) {

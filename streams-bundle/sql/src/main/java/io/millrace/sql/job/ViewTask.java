@@ -2,6 +2,7 @@ package io.millrace.sql.job;
 
 import io.millrace.sql.dataflow.Dataflow;
 import io.millrace.sql.dataflow.Operation;
+import io.millrace.sql.epoch.Ticks;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.operator.Receiver;
@@ -30,6 +31,11 @@ final class ViewTask extends StageTask {
 
     private final int advanceRecords;
 
+    private final boolean usesClock;
+    /** Null unless this task has lookup joins. */
+    private final LookupFeed lookups;
+
+    private long flushedClock;
     private byte[] saved;
     private Shuffle.Progress announced;
     private boolean readSinceFlush;
@@ -48,6 +54,12 @@ final class ViewTask extends StageTask {
         /** As a task has last reported it. */
         boolean caughtUp;
 
+        long delayMicros;
+        /** Whether a source has had a record since the last tick. */
+        boolean heard = true;
+
+        long silentSince;
+
         Sender(ViewInput input, int stage, int task) {
             this.input = input;
             this.stage = stage;
@@ -60,6 +72,10 @@ final class ViewTask extends StageTask {
         super(job, stageNumber, partition, partitions, output, host);
         this.advanceRecords = host.advanceRecords();
         Dataflow dataflow = job.dataflow();
+        this.usesClock = dataflow.usesClock(stageNumber);
+        this.lookups = stageNumber == 0 && !dataflow.lookupTopics().isEmpty()
+                ? new LookupFeed(inputs, dataflow.lookupTopics(), host.epochs())
+                : null;
         RowFormat result = dataflow.output();
         int target =
                 dataflow.partitions() == 1 || !result.isKeyed() ? partition % dataflow.partitions() : Output.BY_KEY;
@@ -88,9 +104,12 @@ final class ViewTask extends StageTask {
 
     private Receiver observingTime(Operation.Read read, ViewInput input, Receiver out) {
         int sender = senders.size();
-        senders.add(new Sender(input, -1, partition));
+        Sender source = new Sender(input, -1, partition);
+        senders.add(source);
         long delay = read.format().watermark().delayMicros();
+        source.delayMicros = delay;
         return (row, weight) -> {
+            source.heard = true;
             if (row[read.time()] instanceof Long time && !DateTimes.isInfinite(time)) {
                 watermarks.observeRecord(sender, TimeBound.plus(time, -delay), now);
             }
@@ -120,6 +139,7 @@ final class ViewTask extends StageTask {
 
     @Override
     public void begin(Map<TopicPartition, String> committed) {
+        stage.restoreClock();
         saved = state.get(TASK_STATE);
         context.setWatermark(watermarks.current());
         if (saved != null) {
@@ -138,6 +158,10 @@ final class ViewTask extends StageTask {
     public boolean tick(long time) {
         now = time;
         inputs.forEach(input -> input.follow(time));
+        stage.moveClock(time);
+        if (job.idleAdvance()) {
+            advanceIdleSources(time);
+        }
         watermarks.tick(
                 time, i -> senders.get(i).caughtUp && senders.get(i).input.isCaughtUp());
         if (commitRequested) {
@@ -145,8 +169,27 @@ final class ViewTask extends StageTask {
         }
         commitRequested = watermarks.current() > context.watermark()
                 || hasMoved()
+                || (usesClock && Ticks.floor(time) > flushedClock)
                 || (announced != null && !announced.caughtUp() && isCaughtUp());
         return commitRequested;
+    }
+
+    /** A silent source's watermark follows the clock, one timeout behind. It moves once a second, to save commits. */
+    private void advanceIdleSources(long time) {
+        for (int i = 0; i < senders.size() && stageNumber == 0; i++) {
+            Sender source = senders.get(i);
+            if (source.heard || !source.input.isCaughtUp()) {
+                source.heard = false;
+                source.silentSince = time;
+            } else if (time - source.silentSince >= job.idleTimeoutMillis()) {
+                watermarks.observe(i, 1000 * Ticks.floor(time - job.idleTimeoutMillis()) - source.delayMicros);
+            }
+        }
+    }
+
+    @Override
+    public long nextTick() {
+        return usesClock ? Ticks.floor(now) + Ticks.INTERVAL_MILLIS : Long.MAX_VALUE;
     }
 
     private boolean isCaughtUp() {
@@ -156,7 +199,13 @@ final class ViewTask extends StageTask {
     @Override
     public int process(int max) {
         int done = 0;
-        for (int tried = 0; tried < inputs.size() && done < max; tried++) {
+        while (done < max && stage.followClock()) {
+            done++;
+        }
+        while (lookups != null && done < max && lookups.processNext(now)) {
+            done++;
+        }
+        for (int tried = 0; lookups == null && tried < inputs.size() && done < max; tried++) {
             turn = (turn + 1) % inputs.size();
             ViewInput input = inputs.get(turn);
             while (done < max && input.processNext()) {
@@ -186,7 +235,8 @@ final class ViewTask extends StageTask {
             state.put(TASK_STATE, current);
             saved = current;
         }
-        flushInputs();
+        flushedClock = stage.clock();
+        flushInputs(flushedClock);
         readSinceFlush = false;
         commitRequested = false;
         advancedAt = processed;

@@ -22,9 +22,21 @@ public record Problems(long lateRows, long badRows, String lastError) {
         return lateRows + " " + badRows + " " + lastError;
     }
 
+    /** @param clock in epoch milliseconds, the time that an eventual view's task has reached; 0 if it has no clock */
+    public String encode(long clock) {
+        return clock == 0 ? encode() : "@" + clock + " " + encode();
+    }
+
+    /** Returns the clock in a result of {@link #encode(long)}. */
+    public static long clock(String text) {
+        Matcher clock = Pattern.compile("@(\\d{1,18}) ").matcher(text);
+        return clock.lookingAt() ? Long.parseLong(clock.group(1)) : 0;
+    }
+
     /** Returns {@link #NONE} for anything but a result of {@link #encode}. */
     public static Problems decode(String text) {
-        Matcher fields = Pattern.compile("(?s)(\\d{1,18}) (-?\\d{1,18}) (.*)").matcher(text);
+        Matcher fields =
+                Pattern.compile("(?s)(?:@\\d+ )?(\\d{1,18}) (-?\\d{1,18}) (.*)").matcher(text);
         return fields.matches()
                 ? new Problems(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2)), fields.group(3))
                 : NONE;

@@ -4,17 +4,22 @@ import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.format.RecordDecoder;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.State;
+import io.millrace.sql.type.Bytes;
+import io.millrace.sql.type.Jsonb;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Turns the records of one partition into changes. For a relation with a key it keeps the last row of each key and
- * retracts that, because a change event need not have the old row, and a snapshot may be repeated.
+ * retracts that, because a change event need not have the old row, and a snapshot may be repeated. It forgets a
+ * row that a filter with the clock has rejected for good.
  */
 public final class SourceOperator {
 
@@ -29,6 +34,8 @@ public final class SourceOperator {
     private final byte[] rows;
     private final Receiver out;
     private final RowCounts keyless;
+    /** Null unless the rows go directly to a filter or projection with the clock. */
+    private ClockOperator clocked;
 
     public SourceOperator(int id, RecordDecoder decoder, boolean appendOnly, Context context, Receiver out) {
         this.decoder = decoder;
@@ -39,6 +46,29 @@ public final class SourceOperator {
         this.rows = State.group(id, 0);
         this.out = out;
         this.keyless = new RowCounts(id, context, out);
+    }
+
+    /** @param changeEvents whether an update may lack the large values that it has not changed */
+    public void forgetExpiredRows(boolean changeEvents) {
+        if (out instanceof ClockOperator operator) {
+            clocked = operator;
+            operator.onExpiry((key, row) -> {
+                // An update may bring the row back.
+                if (!changeEvents || Arrays.stream(row).noneMatch(SourceOperator::mayBeToasted)) {
+                    state.put(rows, key, null);
+                }
+            });
+        }
+    }
+
+    /** PostgreSQL never moves a value of up to 24 bytes, with its header, out of the row. */
+    private static boolean mayBeToasted(Object value) {
+        return switch (value) {
+            case String text -> Utils.utf8(text).length > 20;
+            case BigDecimal number -> number.precision() > 24;
+            case List<?> _, Jsonb _, Bytes _ -> true;
+            case null, default -> false;
+        };
     }
 
     /** Continues with a decoder that knows of a schema change. */
@@ -88,7 +118,15 @@ public final class SourceOperator {
         if (!Arrays.equals(previous, encoded)) {
             state.put(rows, key, encoded);
             retract(key, previous);
-            out.accept(row, 1);
+            emit(key, row, 1);
+        }
+    }
+
+    private void emit(byte[] key, Object[] row, long weight) {
+        if (clocked == null) {
+            out.accept(row, weight);
+        } else {
+            clocked.accept(key, row, weight);
         }
     }
 
@@ -121,7 +159,7 @@ public final class SourceOperator {
         if (previous != null && previous.length == 0) {
             context.badRowGone(State.group(id, 0, key));
         } else if (previous != null) {
-            out.accept(RowCodec.decode(previous), -1);
+            emit(key, RowCodec.decode(previous), -1);
         }
     }
 

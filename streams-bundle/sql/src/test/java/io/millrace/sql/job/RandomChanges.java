@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Changes the tables of {@link RandomViews} in PostgreSQL, and writes the change events to a simulated cluster. */
@@ -38,10 +39,14 @@ final class RandomChanges {
     private final SimulatedCluster cluster;
     private int events;
 
+    /** Returns an expression for the time of a row with a key. */
+    Supplier<String> rowTime;
+
     RandomChanges(Random random, Connection postgres, SimulatedCluster cluster, int partitions) throws SQLException {
         this.random = random;
         this.postgres = postgres;
         this.cluster = cluster;
+        this.rowTime = () -> time(random.nextInt(120));
         for (String table : TABLES) {
             query(
                     postgres,
@@ -98,8 +103,7 @@ final class RandomChanges {
                 send(
                         table,
                         id,
-                        "{\"before\":null,\"after\":" + upsert(table, id, orNull(time(random.nextInt(120))))
-                                + ",\"op\":\"u\"}");
+                        "{\"before\":null,\"after\":" + upsert(table, id, orNull(rowTime.get())) + ",\"op\":\"u\"}");
             } else {
                 // Events are out of order by less than the delay, and no two have the same time.
                 events++;

@@ -96,6 +96,8 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
     Consumer<EpochRecord.Result> onResult = _ -> {};
 
     int kills;
+    /** For the views that are created from now on. */
+    boolean idleAdvance;
 
     /** For the tasks that start from now on. */
     int advanceRecords = Integer.MAX_VALUE;
@@ -267,6 +269,10 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
         }
     }
 
+    long now() {
+        return now;
+    }
+
     void advanceClock(long millis) {
         now += millis;
     }
@@ -356,7 +362,7 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
                         .filter(dataflows::containsKey)
                         .allMatch(view -> dataflow(view).isTransactional());
         start(
-                transactional && covered && !eventual.hasWatermark()
+                transactional && covered && eventual.followsCommits()
                         ? planner.apply(new Dataflow.Revision(0, true, "UTC"))
                         : eventual);
         return Result.done("CREATE MATERIALIZED VIEW");
@@ -372,8 +378,8 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
                 TopicFormat.own(view, output.appendOnly(), output.keyColumns(), null),
                 output.columns(),
                 dataflow.partitions());
-        ViewFlow flow =
-                new ViewFlow(ViewJob.of("job-" + view, new ViewJob("", dataflow, null, 1, 1000).config()), this);
+        ViewFlow flow = new ViewFlow(
+                ViewJob.of("job-" + view, new ViewJob("", dataflow, null, 1, 1000, idleAdvance).config()), this);
         Layout layout = flow.layout(this::partitions);
         layout.topics().forEach(topic -> createTopic(topic.name(), topic.partitions()));
         Tasks tasks = flow.begin(this::partitions);

@@ -71,6 +71,30 @@ class ViewOracleTest {
         compareEpochs(Seed.get() + 1_000_000, Integer.getInteger("seeds", 500));
     }
 
+    @Test
+    void everyResultOfAViewWithTheClockIsThatOfACommitAtOneInstant() throws SQLException {
+        compareClocks(Seed.get(), 4);
+    }
+
+    @Test
+    @Tag(Suite.SEARCH)
+    void viewsWithTheClockEqualPostgresForHundredsOfSeeds() throws SQLException {
+        compareClocks(Seed.get() + 1_000_000, Integer.getInteger("seeds", 500));
+    }
+
+    private void compareClocks(long seed, int rounds) throws SQLException {
+        int results = 0;
+        for (int round = 0; round < rounds; round++) {
+            Random random = new Random(new SplittableRandom(seed * 10_000 + round).nextLong());
+            try (Connection session = DriverManager.getConnection(server.url(), "postgres", "");
+                    SimulatedCluster cluster = new SimulatedCluster(
+                            random, new StateSpace(directory.resolve("state"), round % 48 == 5 ? 0 : Long.MAX_VALUE))) {
+                results += new ClockRound(random, session, cluster).run(round % 2 == 0 ? 1 : 3, round % 4 != 3);
+            }
+        }
+        assertThat(results).isGreaterThan(50 * rounds);
+    }
+
     private void compareEpochs(long seed, int rounds) throws SQLException {
         int results = 0;
         for (int round = 0; round < rounds; round++) {

@@ -258,7 +258,7 @@ class ViewTaskTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "SELECT id FROM captured WHERE ts < now()",
+                "SELECT id, now() FROM captured",
                 "SELECT id, count(*) FROM events GROUP BY 1 EMIT ON WINDOW CLOSE",
                 "SELECT x.id FROM events x JOIN captured FOR SYSTEM_TIME AS OF x.ts y ON x.id = y.id",
                 "SELECT id FROM captured ORDER BY s::jsonb LIMIT 1"
