@@ -3,6 +3,7 @@ package io.millrace.sql.exec;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.ScanBound;
+import io.millrace.sql.function.Checkpoint;
 import io.millrace.sql.plan.Plan;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,16 +39,19 @@ public final class QueryRun {
     /** Returns the rows of a plan. Nothing is read before the first of them is. */
     public static Cursor start(Plan plan, Scanner scanner, Cancellation cancellation, MemoryPool.Account memory) {
         QueryRun run = new QueryRun(scanner, cancellation, memory.child());
-        Operator root = new PlanCompiler(run, false).compile(plan);
+        Runnable check = cancellation::check;
+        Operator root = Checkpoint.during(check, () -> new PlanCompiler(run, false).compile(plan));
         return new Cursor() {
             private Cursor rows;
 
             @Override
             public Object[] next() {
-                if (rows == null) {
-                    rows = root.open();
-                }
-                return rows.next();
+                return Checkpoint.during(check, () -> {
+                    if (rows == null) {
+                        rows = root.open();
+                    }
+                    return rows.next();
+                });
             }
 
             /** Also releases what an operator held when it failed. */

@@ -40,6 +40,11 @@ final class Aggregates {
                 "percentile_cont(float8,float8) float8",
                 "percentile_disc(float8,element) element",
                 "any_value(element) element",
+                "percentile_cont(float8,interval) interval",
+                "percentile_cont(float8[],float8) float8[]",
+                "percentile_cont(float8[],interval) interval[]",
+                "percentile_disc(float8[],element) array",
+                "json_rows_agg(json,zone) json",
                 "mode(element) element"));
         for (String type : List.of("int2", "int4", "int8", "numeric", "float4", "float8")) {
             String result = "(" + type + ") " + (type.startsWith("float") ? "float8" : "numeric");
@@ -54,6 +59,9 @@ final class Aggregates {
                         .split(" ")) {
             declarations.add("min(" + type + ") " + type);
             declarations.add("max(" + type + ") " + type);
+        }
+        for (String name : RegressionAccumulator.NAMES) {
+            declarations.add(name + "(float8,float8) " + (name.equals("regr_count") ? "int8" : "float8"));
         }
         declarations.forEach(declaration -> routines.add(declaration.replace(" ", " aggregate "), null));
         routines.lenient("single_value(element,int8) element", in -> {
@@ -113,6 +121,9 @@ final class Aggregates {
         String name = Routines.get(call.function()).name();
         if (collects(call)) {
             return () -> new ListAccumulator(call);
+        }
+        if (RegressionAccumulator.NAMES.contains(name)) {
+            return () -> new RegressionAccumulator(name);
         }
         if (name.startsWith("bit_")) {
             return () -> new BitAccumulator(name);

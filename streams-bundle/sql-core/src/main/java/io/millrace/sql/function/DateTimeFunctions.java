@@ -119,6 +119,7 @@ final class DateTimeFunctions {
             }
             return a.scale(field -> field / divisor);
         });
+        routines.strict("to_char(interval,text) text", in -> template(in).format(in.interval(0)));
         routines.unary("justify_hours(interval) interval", DateTimeFunctions::justifyHours);
         routines.unary("justify_days(interval) interval", (Interval a) -> {
             long days = a.months() * 30L + a.days();

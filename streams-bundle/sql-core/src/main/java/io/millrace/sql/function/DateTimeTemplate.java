@@ -3,6 +3,7 @@ package io.millrace.sql.function;
 import io.millrace.sql.type.DateTimeText;
 import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.time.LocalDateTime;
@@ -19,9 +20,13 @@ import java.util.stream.Stream;
 /** A template of {@code to_char}, {@code to_date} and {@code to_timestamp}, such as {@code YYYY-MM-DD HH24:MI}. */
 final class DateTimeTemplate {
 
-    /** PostgreSQL copies letters that are no pattern. Here they must be quoted, so that none is taken for the wrong thing. */
+    /** Where PostgreSQL may see a pattern. It copies all other letters. */
+    private static final String PATTERN_START =
+            "(?i:a[.dm]|b[.c]|cc|[dijqwy]|f[fmx]|hh|m[imos]|of|p[.m]|rm|s[ps]|t[hmz]|us)";
+
     private static final Pattern ITEM = Pattern.compile(
-            "(FM|fm)?(?:(MONTH|Month|month|MON|Mon|mon|DAY|Day|day|DY|Dy|dy|AM|am|PM|pm)|(HH24|HH12|HH|MI|SS(?![Ss])|MS|US|YYYY|YY(?!Y)|IYYY|IW|ID(?!D)|MM|DDD|DD|D|WW|Q|TZH|TZM|hh24|hh12|hh|mi|ss(?![Ss])|ms|us|yyyy|yy(?!y)|iyyy|iw|mm|ddd|dd))|\"([^\"\\\\]*+)\"|([^A-Za-z\"\\\\])");
+            "(FM|fm)?(?:(MONTH|Month|month|MON|Mon|mon|DAY|Day|day|DY|Dy|dy|AM|am|PM|pm)|(HH24|HH12|HH|MI|SS(?![Ss])|MS|US|YYYY|YY(?!Y)|IYYY|IW|ID(?!D)|MM|DDD|DD|D|WW|Q|TZH|TZM|hh24|hh12|hh|mi|ss(?![Ss])|ms|us|yyyy|yy(?!y)|iyyy|iw|mm|ddd|dd))|\"([^\"\\\\]*+)\"|((?!"
+                    + PATTERN_START + ")[^\"\\\\])");
 
     /** @param pattern null for literal text */
     private record Item(String pattern, boolean padded, String text) {}
@@ -55,6 +60,31 @@ final class DateTimeTemplate {
         return out.toString();
     }
 
+    /** Returns null for an empty template. */
+    String format(Interval interval) {
+        if (interval.months() < 0 || interval.days() < 0 || interval.micros() < 0) {
+            throw SqlException.unsupported("to_char of a negative interval");
+        }
+        StringBuilder out = new StringBuilder();
+        for (Item item : items) {
+            out.append(item.pattern == null ? item.text : field(item, interval));
+        }
+        return items.isEmpty() ? null : out.toString();
+    }
+
+    private static String field(Item item, Interval interval) {
+        return switch (item.pattern) {
+            case "YYYY" -> number(item, interval.months() / 12, 4);
+            case "YY" -> number(item, interval.months() / 12 % 100, 2);
+            case "MM" -> number(item, interval.months() % 12, 2);
+            case "DD" -> number(item, interval.days(), 2);
+            case "HH24" -> number(item, interval.micros() / DateTimes.HOUR, 2);
+            case "HH12", "HH", "MI", "SS", "MS", "US", "AM", "PM" ->
+                field(item, DateTimes.toDateTime(interval.micros() % DateTimes.DAY), 0);
+            default -> throw SqlException.unsupported("the template pattern " + item.text + " for an interval");
+        };
+    }
+
     private static String field(Item item, LocalDateTime time, int offset) {
         return switch (item.pattern) {
             case "MONTH" -> word(item, time.getMonth().name(), 9);
@@ -84,7 +114,7 @@ final class DateTimeTemplate {
         };
     }
 
-    private static String number(Item item, int value, int width) {
+    private static String number(Item item, long value, int width) {
         return DateTimeText.pad(value, item.padded ? width : 0);
     }
 

@@ -91,8 +91,8 @@ public final class ExpressionCompiler {
             case Expr.COALESCE -> row -> coalesce(arguments, row);
             case Expr.IN -> in(call, arguments);
             case Expr.ANY -> any(Evaluators.comparison((String) constant(call, 0)), arguments[1], arguments[2]);
-            case Expr.CAST, Expr.ASSIGN -> cast(call, arguments[0]);
-            default -> Routines.get(call.function()).body().compile(call, arguments);
+            case Expr.CAST, Expr.ASSIGN -> Checkpoint.before(cast(call, arguments[0]));
+            default -> Checkpoint.before(Routines.get(call.function()).body().compile(call, arguments));
         };
     }
 

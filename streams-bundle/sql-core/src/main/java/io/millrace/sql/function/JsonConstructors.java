@@ -11,9 +11,11 @@ import io.millrace.sql.type.Values;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -55,7 +57,10 @@ final class JsonConstructors {
                 "jsonb_set(jsonb,text[],jsonb,bool) jsonb",
                 in -> set(in.json(0), in.list(1), in.json(2), (Boolean) in.get(3)));
         routines.unary("jsonb_strip_nulls(jsonb) jsonb", (Jsonb a) -> new Jsonb(stripNulls(a.root())));
-        routines.unary("jsonb_pretty(jsonb) text", (Jsonb a) -> pretty(a.root(), "\n"));
+        routines.unary(
+                "jsonb_pretty(jsonb) text",
+                (Jsonb a) ->
+                        checkedText(pretty(a.root(), "\n", new StringBuilder()).toString()));
     }
 
     private static void constructor(Routines routines, String signature, Function<Arguments, String> builder) {
@@ -147,10 +152,11 @@ final class JsonConstructors {
         return node instanceof List<?> array ? array : Collections.singletonList(node);
     }
 
-    private static Jsonb without(Object root, List<?> keys) {
+    private static Jsonb without(Object root, List<?> names) {
+        Set<?> keys = new HashSet<>(names);
         if (root instanceof List<?> array) {
             return new Jsonb(array.stream()
-                    .filter(element -> element == null || !keys.contains(element))
+                    .filter(element -> !(element instanceof String) || !keys.contains(element))
                     .toList());
         }
         if (!(root instanceof Map<?, ?> object)) {
@@ -210,20 +216,26 @@ final class JsonConstructors {
         return node instanceof List<?> array ? Exprs.map(array, JsonConstructors::stripNulls) : node;
     }
 
-    private static String pretty(Object node, String newline) {
+    private static StringBuilder pretty(Object node, String newline, StringBuilder out) {
+        Values.checkLength(out.length());
+        if (!(node instanceof Map) && !(node instanceof List)) {
+            return out.append(new Jsonb(node));
+        }
         String inner = newline + "    ";
-        return checkedText(
-                switch (node) {
-                    case Map<?, ?> object ->
-                        object.entrySet().stream()
-                                .map(member -> inner + Jsonb.quote((String) member.getKey()) + ": "
-                                        + pretty(member.getValue(), inner))
-                                .collect(Collectors.joining(",", "{", newline + "}"));
-                    case List<?> array ->
-                        array.stream()
-                                .map(element -> inner + pretty(element, inner))
-                                .collect(Collectors.joining(",", "[", newline + "]"));
-                    case null, default -> new Jsonb(node).toString();
-                });
+        String separator = "";
+        out.append(node instanceof Map ? '{' : '[');
+        for (Object item : node instanceof Map<?, ?> object ? object.entrySet() : (List<?>) node) {
+            out.append(separator).append(inner);
+            if (item instanceof Map.Entry<?, ?> member) {
+                pretty(
+                        member.getValue(),
+                        inner,
+                        out.append(Jsonb.quote((String) member.getKey())).append(": "));
+            } else {
+                pretty(item, inner, out);
+            }
+            separator = ",";
+        }
+        return out.append(newline).append(node instanceof Map ? '}' : ']');
     }
 }

@@ -4,6 +4,9 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.type.JsonReader;
 import io.millrace.sql.type.Jsonb;
 import io.millrace.sql.type.SqlState;
+import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TextFormat;
+import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,7 @@ final class JsonFunctions {
                     type + "_each_text_value(" + type + ") setof text",
                     a -> Exprs.map(members(a), member -> text(member.getValue())));
         }
+        routines.lenient("json_record_field(element,any,text,zone) element", JsonFunctions::recordField);
         routines.binary("@>(jsonb,jsonb) bool", JsonFunctions::contains);
         routines.binary("<@(jsonb,jsonb) bool", (Jsonb a, Jsonb b) -> contains(b, a));
         routines.binary("?,jsonb_exists(jsonb,text) bool", JsonFunctions::hasKey);
@@ -101,6 +105,7 @@ final class JsonFunctions {
                     ? ("[{".indexOf(text.strip().charAt(0)) < 0 ? text.stripTrailing() : text.strip())
                     : json;
         }
+        Checkpoint.pass();
         List<?> rest = path.subList(1, path.size());
         List<Map.Entry<String, String>> members = json instanceof String text ? JsonReader.members(text) : null;
         if (members != null) {
@@ -157,7 +162,33 @@ final class JsonFunctions {
         return members;
     }
 
+    /** Returns a member of an object as a value of the first argument's type. */
+    private static Object recordField(Arguments in) {
+        if (in.get(1) == null) {
+            return null;
+        }
+        if (!(parsed(in.get(1)).root() instanceof Map)) {
+            throw SqlState.INVALID_PARAMETER_VALUE.error(
+                    "expected a JSON object for a record, but the value is of type "
+                            + parsed(in.get(1)).typeName());
+        }
+        return convert(child(in.get(1), in.text(2)), in.resultType(), in.zone());
+    }
+
+    private static Object convert(Object json, SqlType type, ZoneId zone) {
+        String text = text(json);
+        if (text == null) {
+            return null;
+        }
+        if (type.array() && !(parsed(json).root() instanceof String)) {
+            return Exprs.map(elements(json), element -> convert(element, type.element(), zone));
+        }
+        boolean staysJson = type.is(SqlType.Kind.JSON) || type.is(SqlType.Kind.JSONB);
+        return TextFormat.parse(type, staysJson ? json.toString() : text, zone);
+    }
+
     private static boolean hasKey(Jsonb json, String key) {
+        Checkpoint.pass();
         return switch (json.root()) {
             case Map<?, ?> object -> object.containsKey(key);
             case List<?> array -> array.contains(key);
@@ -172,6 +203,7 @@ final class JsonFunctions {
     }
 
     private static boolean includes(Object whole, Object part) {
+        Checkpoint.pass();
         return switch (part) {
             case Map<?, ?> members ->
                 whole instanceof Map<?, ?> object

@@ -8,6 +8,7 @@ final class LikePattern {
 
     private static final int ANY_STRING = -1;
     private static final int ANY_CHARACTER = -2;
+    private static final int LONG_ATTEMPT = 16;
 
     private final int[] items;
 
@@ -45,6 +46,9 @@ final class LikePattern {
             } else if (retryItem < 0) {
                 return false;
             } else {
+                if (item - retryItem > LONG_ATTEMPT) {
+                    Checkpoint.pass();
+                }
                 retryAt = text.offsetByCodePoints(retryAt, 1);
                 item = retryItem;
                 at = retryAt;

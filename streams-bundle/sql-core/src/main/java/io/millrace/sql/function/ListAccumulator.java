@@ -3,6 +3,7 @@ package io.millrace.sql.function;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.Expr.Literal;
 import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.Jsonb;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -40,12 +41,15 @@ final class ListAccumulator implements Accumulator {
         return switch (call.name()) {
             case "array_agg" -> ArrayFunctions.checked(Exprs.map(rows, row -> row[0]));
             case "string_agg" -> concatenation();
-            case "json_agg" -> json(false);
+            case "json_agg", "json_rows_agg" -> json(false);
             case "jsonb_agg" -> Jsonb.parse(json(false));
             case "json_object_agg" -> json(true);
             case "jsonb_object_agg" -> Jsonb.parse(json(true));
             case "mode" -> mode();
-            default -> percentile();
+            default ->
+                rows.getFirst()[0] instanceof List<?> fractions
+                        ? ArrayFunctions.checked(Exprs.map(fractions, this::percentile))
+                        : percentile(rows.getFirst()[0]);
         };
     }
 
@@ -62,10 +66,11 @@ final class ListAccumulator implements Accumulator {
         ZoneId zone = ZoneId.of((String) ((Literal) call.arguments().getLast()).value());
         int index = object ? 1 : 0;
         SqlType type = call.arguments().get(index).type();
+        boolean onLines = !object && (type.array() || call.name().equals("json_rows_agg"));
         StringBuilder out = new StringBuilder();
         for (Object[] row : rows) {
             if (!out.isEmpty()) {
-                out.append(!object && type.array() && row[0] != null ? ", \n " : ", ");
+                out.append(onLines && row[0] != null ? ", \n " : ", ");
             }
             if (object) {
                 out.append(JsonConstructors.key(call.arguments().getFirst().type(), row[0], zone, call.type()))
@@ -91,8 +96,8 @@ final class ListAccumulator implements Accumulator {
         return best;
     }
 
-    private Object percentile() {
-        if (!(rows.getFirst()[0] instanceof Double fraction)) {
+    private Object percentile(Object wanted) {
+        if (!(wanted instanceof Double fraction)) {
             return null;
         }
         if (!(fraction >= 0 && fraction <= 1)) {
@@ -102,9 +107,15 @@ final class ListAccumulator implements Accumulator {
             return rows.get(Math.max(0, (int) Math.ceil(fraction * rows.size()) - 1))[1];
         }
         double position = fraction * (rows.size() - 1);
-        double lower = (Double) rows.get((int) position)[1];
+        Object lower = rows.get((int) position)[1];
         double share = position - Math.floor(position);
-        return share == 0 ? lower : lower + share * ((Double) rows.get((int) position + 1)[1] - lower);
+        if (share == 0) {
+            return lower;
+        }
+        Object upper = rows.get((int) position + 1)[1];
+        return lower instanceof Interval start
+                ? start.plus(((Interval) upper).plus(start.negate()).scale(field -> field * share))
+                : (Object) ((Double) lower + share * ((Double) upper - (Double) lower));
     }
 
     @Override

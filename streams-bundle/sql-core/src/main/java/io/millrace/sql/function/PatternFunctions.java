@@ -66,6 +66,7 @@ final class PatternFunctions {
         UnaryOperator<String> fold = operator.endsWith("*") ? Identifiers::lowerCase : UnaryOperator.identity();
         Object result = false;
         for (Object pattern : patterns) {
+            Checkpoint.pass();
             if (text == null || pattern == null) {
                 result = null;
             } else if (new LikePattern(fold.apply((String) pattern)).matches(fold.apply(text))
@@ -184,6 +185,7 @@ final class PatternFunctions {
     }
 
     private static void substitute(String template, Matcher match, StringBuilder out) {
+        Checkpoint.pass();
         int at = 0;
         while (at < template.length()) {
             char c = template.charAt(at++);

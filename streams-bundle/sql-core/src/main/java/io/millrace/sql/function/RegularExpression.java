@@ -39,7 +39,7 @@ final class RegularExpression {
     }
 
     boolean isFoundIn(String text) {
-        return findFirst(pattern.matcher(text), text);
+        return findFirst(pattern.matcher(Checkpoint.reading(text)), text);
     }
 
     /** As {@link Matcher#find()} on a new matcher of the text. */
@@ -53,7 +53,7 @@ final class RegularExpression {
         if (hasLazyQuantifier) {
             throw SqlException.unsupported("extracting text with a non-greedy quantifier");
         }
-        return pattern.matcher(text);
+        return pattern.matcher(Checkpoint.reading(text));
     }
 
     /** @param tokens receives those outside bracket expressions, and the opening of each */

@@ -54,7 +54,7 @@ record RequiredText(String text, int lead) {
 
     /** Returns an index before which no match starts, or -1 if there is no match. */
     int earliestStart(String input) {
-        int at = input.indexOf(text);
+        int at = Checkpoint.indexOf(input, text, 0);
         int start = Math.max(0, at - lead);
         return at < 0 ? -1 : start > 0 && Character.isLowSurrogate(input.charAt(start)) ? start - 1 : start;
     }

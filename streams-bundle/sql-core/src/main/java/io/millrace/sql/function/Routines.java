@@ -34,6 +34,9 @@ public final class Routines {
         ArrayFunctions.declare(this);
         JsonFunctions.declare(this);
         JsonConstructors.declare(this);
+        JsonPathFunctions.declare(this);
+        NumberTemplate.declare(this);
+        Periods.declare(this);
         SystemFunctions.declare(this);
         Aggregates.declare(this);
     }

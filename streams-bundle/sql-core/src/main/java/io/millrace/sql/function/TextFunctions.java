@@ -41,9 +41,7 @@ final class TextFunctions {
                 "substr,substring(text,int4,int4) text", in -> substring(in.text(0), in.integer(1), in.integer(2)));
         routines.strict("overlay(text,text,int4) text", in -> overlay(in, length(in.text(1))));
         routines.strict("overlay(text,text,int4,int4) text", in -> overlay(in, in.integer(3)));
-        routines.binary(
-                "strpos,position(text,text) int4",
-                (String a, String b) -> a.contains(b) ? length(a.substring(0, a.indexOf(b))) + 1 : 0L);
+        routines.binary("strpos,position(text,text) int4", TextFunctions::position);
         routines.binary("starts_with,^@(text,text) bool", (String a, String b) -> a.startsWith(b));
         routines.binary("repeat(text,int4) text", TextFunctions::repeat);
         routines.strict("replace(text,text,text) text", in -> replace(in.text(0), in.text(1), in.text(2)));
@@ -78,6 +76,11 @@ final class TextFunctions {
 
     private static long length(String text) {
         return text.codePointCount(0, text.length());
+    }
+
+    private static long position(String text, String part) {
+        int at = Checkpoint.indexOf(text, part, 0);
+        return at < 0 ? 0 : text.codePointCount(0, at) + 1;
     }
 
     /** Returns the index after a number of code points, limited to the text. */
@@ -140,7 +143,9 @@ final class TextFunctions {
     private static List<String> split(String text, String delimiter) {
         List<String> parts = new ArrayList<>();
         int start = 0;
-        for (int at = text.indexOf(delimiter); at >= 0 && !delimiter.isEmpty(); at = text.indexOf(delimiter, start)) {
+        for (int at = Checkpoint.indexOf(text, delimiter, 0);
+                at >= 0 && !delimiter.isEmpty();
+                at = Checkpoint.indexOf(text, delimiter, start)) {
             parts.add(text.substring(start, at));
             ArrayFunctions.checkSize(parts.size());
             start = at + delimiter.length();
@@ -169,13 +174,13 @@ final class TextFunctions {
 
     private static String partFromStart(String text, String delimiter, long position) {
         int start = 0;
-        int end = text.indexOf(delimiter);
+        int end = Checkpoint.indexOf(text, delimiter, 0);
         for (long part = 1; part < position; part++) {
             if (end < 0) {
                 return "";
             }
             start = end + delimiter.length();
-            end = text.indexOf(delimiter, start);
+            end = Checkpoint.indexOf(text, delimiter, start);
         }
         return text.substring(start, end < 0 ? text.length() : end);
     }
@@ -210,13 +215,21 @@ final class TextFunctions {
         String characters = in.text(1, " ");
         int start = 0;
         int end = text.length();
-        while (leading && start < end && characters.indexOf(text.codePointAt(start)) >= 0) {
+        while (leading && start < end && has(characters, text.codePointAt(start))) {
             start = text.offsetByCodePoints(start, 1);
         }
-        while (trailing && start < end && characters.indexOf(text.codePointBefore(end)) >= 0) {
+        while (trailing && start < end && has(characters, text.codePointBefore(end))) {
             end = text.offsetByCodePoints(end, -1);
         }
         return text.substring(start, end);
+    }
+
+    private static boolean has(String characters, int codePoint) {
+        int index = characters.indexOf(codePoint);
+        if (index > 0) {
+            Checkpoint.pass();
+        }
+        return index >= 0;
     }
 
     private static String padding(Arguments in) {

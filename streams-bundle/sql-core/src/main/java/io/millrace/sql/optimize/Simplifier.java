@@ -8,6 +8,7 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.plan.Plans;
 import io.millrace.sql.type.SqlException;
+import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.Values;
 import java.util.List;
 
@@ -73,6 +74,9 @@ final class Simplifier {
             Object value = Evaluators.compile(call).evaluate(new Object[0]);
             return Values.size(value) > MAX_CONSTANT_SIZE ? call : new Literal(value, call.type());
         } catch (SqlException e) {
+            if (e.state() == SqlState.QUERY_CANCELED) {
+                throw e;
+            }
             // The error is raised only if a row reaches the expression.
             return call;
         }

@@ -20,6 +20,7 @@ public final class IntervalText {
     private static final Pattern ISO =
             Pattern.compile("P(?=.)(?:#Y)?(?:#M)?(?:#W)?(?:#D)?(?:T(?=.)(?:#H)?(?:#M)?(?:#S)?)?"
                     .replace("#", "(-?\\d{1,9}(?:\\.\\d{1,6})?)"));
+    private static final Pattern SPACE_AFTER_SIGN = Pattern.compile("([+-])\\s++(?=\\d)");
     private static final List<String> ISO_UNITS = List.of("year", "month", "week", "day", "hour", "minute", "second");
 
     private final String text;
@@ -70,7 +71,8 @@ public final class IntervalText {
             }
             return result();
         }
-        String rest = text.strip().toLowerCase(Locale.ROOT);
+        String rest =
+                SPACE_AFTER_SIGN.matcher(text.strip().toLowerCase(Locale.ROOT)).replaceAll("$1");
         boolean ago = rest.endsWith(" ago");
         rest = rest.substring(rest.startsWith("@") ? 1 : 0, rest.length() - (ago ? 4 : 0))
                 .strip();
