@@ -1,9 +1,11 @@
 package io.millrace.sql.bind;
 
+import io.millrace.sql.ast.Expression;
 import io.millrace.sql.ast.From;
 import io.millrace.sql.ast.Query;
 import io.millrace.sql.ast.Statement;
 import io.millrace.sql.catalog.Command;
+import io.millrace.sql.catalog.Index;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.function.SessionInfo;
 import io.millrace.sql.optimize.Optimizer;
@@ -102,14 +104,11 @@ public final class Binder {
             case Statement.Pause s -> new Command.Pause(s.kind(), names.existing(s.name()), s.ifExists(), s.paused());
             case Statement.Drop s ->
                 new Command.Drop(s.kind(), Exprs.map(s.names(), names::existing), s.ifExists(), s.cascade());
-            case Statement.CreateIndex _, Statement.DropIndex _ -> throw SqlException.unsupported("an index");
-            case Statement.Insert s
-            when s.onConflict() != null || !s.returning().isEmpty() -> throw SqlException.unsupported("this clause");
-            case Statement.Update s when !s.returning().isEmpty() -> throw SqlException.unsupported("RETURNING");
-            case Statement.Delete s when !s.returning().isEmpty() -> throw SqlException.unsupported("RETURNING");
             case Statement.Insert s -> new ModificationBinder(binding, s.table(), this::optimize).insert(s);
             case Statement.Update s -> new ModificationBinder(binding, s.table(), this::optimize).update(s);
             case Statement.Delete s -> new ModificationBinder(binding, s.table(), this::optimize).delete(s);
+            case Statement.CreateIndex s -> index(s);
+            case Statement.DropIndex s -> new Command.DropIndex(Exprs.map(s.names(), names::existing), s.ifExists());
             case Statement.Flush _ -> new Command.Flush();
             case Statement.Subscribe s -> new Command.Subscribe(storedRelation(s.relation()), s.options());
             case Statement.ShowObjects s -> new Command.ShowObjects(s.kind());
@@ -119,6 +118,22 @@ public final class Binder {
                 new Command.Explain(materializedView(view));
             default -> throw new IllegalArgumentException("not a command: " + statement.getClass());
         };
+    }
+
+    private Command index(Statement.CreateIndex index) {
+        Relation relation = storedRelation(index.relation());
+        List<String> columns = Exprs.map(relation.visibleColumns(), Column::name);
+        return new Command.CreateIndex(index.name(), index.ifNotExists(), relation, Exprs.map(index.keys(), key -> {
+            if (!(key.expression() instanceof Expression.Name(List<String> parts, int position)) || parts.size() > 1) {
+                throw SqlState.FEATURE_NOT_SUPPORTED.error(
+                        "an index on an expression is not supported; make it a column of a materialized view",
+                        key.expression().position());
+            }
+            if (!columns.contains(parts.getFirst())) {
+                throw SqlState.UNDEFINED_COLUMN.error("column \"" + parts.getFirst() + "\" does not exist", position);
+            }
+            return new Index.Key(parts.getFirst(), key.descending(), key.nullsFirst());
+        }));
     }
 
     private Relation storedRelation(From.Table table) {

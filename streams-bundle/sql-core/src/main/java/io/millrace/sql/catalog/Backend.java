@@ -48,6 +48,19 @@ public interface Backend extends AutoCloseable {
      */
     Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution);
 
+    /** Returns the indexes of a relation, that of its primary key first. */
+    default List<Index> indexes(Relation relation) {
+        return List.of();
+    }
+
+    /**
+     * Builds one of the {@link #indexes} if necessary. Call it before {@link #beginScans}, or the snapshot would age
+     * meanwhile. Empty if the index cannot be used now.
+     */
+    default Optional<IndexReader> index(Relation relation, List<Column> columns, Index index, Execution execution) {
+        return Optional.empty();
+    }
+
     /** Returns the columns of the command's result without executing it; none if it returns no rows. */
     List<Column> describe(Command command);
 

@@ -92,14 +92,36 @@ public sealed interface Command {
 
     record Drop(ObjectKind kind, List<RelationName> names, boolean ifExists, boolean cascade) implements Command {}
 
+    /** @param name null to derive it from the relation and the columns */
+    record CreateIndex(String name, boolean ifNotExists, Relation relation, List<Index.Key> keys) implements Command {}
+
+    record DropIndex(List<RelationName> names, boolean ifExists) implements Command {}
+
+    /** Changes a table. Each row of its plan ends with the values of the RETURNING clause. */
+    sealed interface Modification extends Command {
+        Relation table();
+
+        Plan plan();
+
+        List<Column> returning();
+    }
+
     /** @param plan returns the new rows: all visible columns, with their types and defaults */
-    record Insert(Relation table, Plan plan) implements Command {}
+    record Insert(Relation table, Plan plan, List<Column> returning) implements Modification {}
+
+    /**
+     * An INSERT with ON CONFLICT.
+     *
+     * @param plan as for {@link Update}; the old row is all NULL if there is none
+     * @param updates whether the action is DO UPDATE
+     */
+    record Upsert(Relation table, Plan plan, boolean updates, List<Column> returning) implements Modification {}
 
     /** @param plan returns the visible columns of each old row, and then those of its replacement */
-    record Update(Relation table, Plan plan) implements Command {}
+    record Update(Relation table, Plan plan, List<Column> returning) implements Modification {}
 
     /** @param plan returns the visible columns of the rows to delete */
-    record Delete(Relation table, Plan plan) implements Command {}
+    record Delete(Relation table, Plan plan, List<Column> returning) implements Modification {}
 
     record Flush() implements Command {}
 

@@ -17,6 +17,26 @@ public interface Cursor extends AutoCloseable {
     @Override
     default void close() {}
 
+    /** Returns the values at some positions of each row. Closing the result closes this cursor. */
+    default Cursor select(int[] positions) {
+        return new Cursor() {
+            @Override
+            public Object[] next() {
+                Object[] row = Cursor.this.next();
+                Object[] selected = row == null ? null : new Object[positions.length];
+                for (int i = 0; row != null && i < positions.length; i++) {
+                    selected[i] = row[positions[i]];
+                }
+                return selected;
+            }
+
+            @Override
+            public void close() {
+                Cursor.this.close();
+            }
+        };
+    }
+
     static Cursor of(Iterable<Object[]> rows) {
         Iterator<Object[]> iterator = rows.iterator();
         return () -> iterator.hasNext() ? iterator.next() : null;

@@ -33,15 +33,15 @@ final class HashJoin implements Operator {
         }
     }
 
-    HashJoin(PlanCompiler compiler, Plan.Join join) {
+    HashJoin(PlanCompiler compiler, Plan.Join join, Operator leftRows, Operator rightRows) {
         run = compiler.run;
         kind = join.kind();
         left = new Side(
-                compiler.compile(join.left()),
+                leftRows,
                 compiler.expressions.projection(join.leftKeys()),
                 new Object[join.left().width()]);
         right = new Side(
-                compiler.compile(join.right()),
+                rightRows,
                 compiler.expressions.projection(join.rightKeys()),
                 new Object[join.right().width()]);
         residual = compiler.expressions.compile(join.residual());

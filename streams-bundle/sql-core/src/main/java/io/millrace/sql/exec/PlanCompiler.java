@@ -36,9 +36,12 @@ final class PlanCompiler {
     /** Whether what is being compiled runs many times, so that its invariant parts are worth keeping. */
     private boolean repeated;
 
+    private final IndexPlanner indexes;
+
     PlanCompiler(QueryRun run, boolean repeated) {
         this.run = run;
         this.repeated = repeated;
+        this.indexes = new IndexPlanner(this);
     }
 
     private Evaluator environment(Expr expr) {
@@ -57,24 +60,22 @@ final class PlanCompiler {
         return switch (plan) {
             case Plan.Scan scan -> () -> run.scan(scan, List.of());
             case Plan.Constant constant -> constant(constant);
-            case Plan.Filter filter -> filter(source(filter), filter.condition());
-            case Plan.Project project -> {
-                UnaryOperator<Object[]> projection = expressions.projection(project.expressions());
-                yield compile(project.input()).transform(input -> () -> {
-                    Object[] row = input.next();
-                    return row == null ? null : projection.apply(row);
-                });
-            }
+            case Plan.Filter filter ->
+                indexedOr(scan -> indexes.filter(filter, scan), () -> filter(source(filter), filter.condition()));
+            case Plan.Project project -> project(compile(project.input()), project);
             case Plan.Union union -> {
                 List<Object[]> inputs = Exprs.map(union.inputs(), input -> new Object[] {compile(input)});
                 Operator branches = () -> Cursor.of(inputs);
                 yield branches.flatMap(branch -> ((Operator) branch[0]).open(), run.cancellation);
             }
-            case Plan.Join join -> new HashJoin(this, join);
+            case Plan.Join join ->
+                indexedOr(
+                        scan -> indexes.join(join, scan),
+                        () -> new HashJoin(this, join, compile(join.left()), compile(join.right())));
             case Plan.Lateral join -> lateral(join);
             case Plan.Aggregate aggregate -> run.buffering(new HashAggregate(this, aggregate)::rows);
             case Plan.Sort sort -> run.buffering(new Sorter(this, sort.input(), List.of(), sort.order())::sorted);
-            case Plan.Limit limit -> limit(limit);
+            case Plan.Limit limit -> indexedOr(scan -> sortedByIndex(limit, scan), () -> limit(limit, null));
             case Plan.TopN top -> {
                 Sorter sorter = new Sorter(this, top.input(), top.partition(), top.order());
                 yield run.buffering(memory -> sorter.top(top, memory));
@@ -93,10 +94,21 @@ final class PlanCompiler {
         };
     }
 
+    /** @param indexed takes what to run if its index cannot be used, and returns null if no index helps */
+    private Operator indexedOr(Function<Supplier<Operator>, Operator> indexed, Supplier<Operator> scan) {
+        boolean runsOften = repeated;
+        Operator operator = indexed.apply(memoize(() -> compile(scan, runsOften)));
+        return operator != null ? operator : scan.get();
+    }
+
     private Operator compile(Plan plan, boolean runsOften) {
+        return compile(() -> compile(plan), runsOften);
+    }
+
+    private Operator compile(Supplier<Operator> compilation, boolean runsOften) {
         boolean before = repeated;
         repeated = runsOften;
-        Operator operator = compile(plan);
+        Operator operator = compilation.get();
         repeated = before;
         return operator;
     }
@@ -127,7 +139,15 @@ final class PlanCompiler {
         };
     }
 
-    private Operator filter(Operator source, Expr condition) {
+    Operator project(Operator source, Plan.Project project) {
+        UnaryOperator<Object[]> projection = expressions.projection(project.expressions());
+        return source.transform(input -> () -> {
+            Object[] row = input.next();
+            return row == null ? null : projection.apply(row);
+        });
+    }
+
+    Operator filter(Operator source, Expr condition) {
         Evaluator test = expressions.compile(condition);
         return source.transform(input -> () -> {
             Object[] row;
@@ -242,13 +262,18 @@ final class PlanCompiler {
                         run.cancellation);
     }
 
-    private Operator limit(Plan.Limit limit) {
+    private Operator sortedByIndex(Plan.Limit limit, Supplier<Operator> scan) {
+        return limit.input() instanceof Plan.Sort sort ? indexes.sorted(sort, rows -> limit(limit, rows), scan) : null;
+    }
+
+    /** @param sorted the rows of the input if an index has their order; otherwise null */
+    private Operator limit(Plan.Limit limit, Operator sorted) {
         LongSupplier offset = count(limit.offset(), 0, SqlState.INVALID_ROW_COUNT_IN_OFFSET, "OFFSET");
         LongSupplier count = count(limit.count(), Long.MAX_VALUE, SqlState.INVALID_ROW_COUNT_IN_LIMIT, "LIMIT");
-        Sorter sorter = limit.input() instanceof Plan.Sort sort
+        Sorter sorter = sorted == null && limit.input() instanceof Plan.Sort sort
                 ? new Sorter(this, sort.input(), List.of(), sort.order())
                 : null;
-        Operator input = sorter == null ? compile(limit.input()) : null;
+        Operator input = sorter == null && sorted == null ? compile(limit.input()) : sorted;
         return () -> {
             long skip = offset.getAsLong();
             long end = skip + Math.min(count.getAsLong(), Long.MAX_VALUE - skip);

@@ -2,6 +2,8 @@ package io.millrace.sql.exec;
 
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Index;
+import io.millrace.sql.catalog.IndexReader;
 import io.millrace.sql.catalog.ScanBound;
 import io.millrace.sql.function.Checkpoint;
 import io.millrace.sql.plan.Plan;
@@ -10,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,6 +23,15 @@ public final class QueryRun {
     /** Opens the rows of a relation. */
     public interface Scanner {
         Cursor scan(Plan.Scan scan, List<ScanBound> bounds);
+
+        default List<Index> indexes(Plan.Scan scan) {
+            return List.of();
+        }
+
+        /** Called while the plan is compiled. Empty if the index cannot be used. */
+        default Optional<IndexReader> index(Plan.Scan scan, Index index) {
+            return Optional.empty();
+        }
     }
 
     final Cancellation cancellation;
@@ -29,6 +41,7 @@ public final class QueryRun {
 
     private final Scanner scanner;
     private final Set<Cursor> openScans = new HashSet<>();
+    private final List<IndexReader> indexReaders = new ArrayList<>();
 
     private QueryRun(Scanner scanner, Cancellation cancellation, MemoryPool.Account memory) {
         this.scanner = scanner;
@@ -59,6 +72,7 @@ public final class QueryRun {
             public void close() {
                 run.memory.close();
                 List.copyOf(run.openScans).forEach(Cursor::close);
+                run.indexReaders.forEach(IndexReader::close);
             }
         };
     }
@@ -81,6 +95,19 @@ public final class QueryRun {
         };
         openScans.add(tracked);
         return tracked;
+    }
+
+    List<Index> indexes(Plan.Scan scan) {
+        return scanner.indexes(scan);
+    }
+
+    /** Returns null if the index cannot be used. */
+    IndexReader index(Plan.Scan scan, Index index) {
+        IndexReader reader = scanner.index(scan, index).orElse(null);
+        if (reader != null) {
+            indexReaders.add(reader);
+        }
+        return reader;
     }
 
     /** Passes all rows of an operator to a consumer. */

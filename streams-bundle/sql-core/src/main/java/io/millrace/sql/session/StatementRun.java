@@ -123,12 +123,12 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
                 BoundQuery query = binder.query(select.query());
                 yield Result.rows(query.columns(), run(query.plan()));
             }
-            case Statement.Explain(Statement.Select select) ->
-                new Result(
-                        "EXPLAIN",
-                        PLAN,
-                        Cursor.of(Exprs.map(
-                                PlanText.lines(binder.query(select.query()).plan()), line -> new Object[] {line})));
+            case Statement.Explain(Statement.Select select) -> {
+                Plan plan = binder.query(select.query()).plan();
+                List<String> lines =
+                        Exprs.concat(PlanText.lines(plan), scanner().explain(plan, memory));
+                yield new Result("EXPLAIN", PLAN, Cursor.of(Exprs.map(lines, line -> new Object[] {line})));
+            }
             case Statement.Describe describe -> {
                 Relation relation = binder.relation(describe.relation());
                 yield Result.rows(DESCRIPTION, Cursor.of(Exprs.map(relation.columns(), column ->
@@ -226,14 +226,13 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
                 scanned.add(scan.relation());
             }
         });
+        Cursor rows = QueryRun.start(plan, scanner(), cancellation, memory);
         session.backend.beginScans(scanned, this);
-        return QueryRun.start(
-                plan,
-                (scan, bounds) -> scan.relation().isSystem() && !scan.relation().equals(SystemRelations.BAD_ROWS.name())
-                        ? scanSystem(scan)
-                        : session.backend.scan(find(scan.relation()).orElseThrow(), scan.columns(), bounds, this),
-                cancellation,
-                memory);
+        return rows;
+    }
+
+    private PlanScanner scanner() {
+        return new PlanScanner(session.backend, this, name -> find(name).orElseThrow(), this::scanSystem);
     }
 
     private Cursor scanSystem(Plan.Scan scan) {

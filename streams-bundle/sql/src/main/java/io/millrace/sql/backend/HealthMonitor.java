@@ -71,6 +71,7 @@ final class HealthMonitor implements AutoCloseable {
                     resources.databases.check(entry);
                 }
             }
+            resources.indexes.startIfDeclared(resources.catalog.read());
             resources.rebuilds.run();
             Catalog catalog = resources.catalog.read();
             for (CatalogEntry entry : catalog.withInputs(catalog.all())) {
@@ -125,7 +126,7 @@ final class HealthMonitor implements AutoCloseable {
     }
 
     List<HealthCheck.Finding> findings() {
-        List<HealthCheck.Finding> findings = new ArrayList<>();
+        List<HealthCheck.Finding> findings = new ArrayList<>(resources.indexes.findings());
         Optional.ofNullable(failure)
                 .or(resources.log::failure)
                 .ifPresent(text ->

@@ -2,17 +2,19 @@ package io.millrace.sql.backend;
 
 import io.millrace.api.broker.Identity;
 import io.millrace.api.http.HttpError;
-import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.catalog.Caller;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Index;
+import io.millrace.sql.catalog.IndexReader;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.catalog.ScanBound;
 import io.millrace.sql.format.SchemaGuard;
 import io.millrace.sql.format.TopicFormat;
+import io.millrace.sql.index.PendingRows;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.platform.Permissions;
@@ -40,6 +42,7 @@ final class LogBackend implements Backend {
     private final Permissions permissions;
     private final Relations relations;
     private final ReadWarnings warnings;
+    private final TableStatements tables;
     /** Several statements can be open at once, as the portals of a client. */
     private final Map<Execution, Map<RelationName, ReadSnapshot.Pin>> snapshots = new WeakHashMap<>();
 
@@ -48,6 +51,7 @@ final class LogBackend implements Backend {
         this.permissions = permissions;
         this.relations = new Relations(resources, permissions);
         this.warnings = new ReadWarnings(resources, permissions);
+        this.tables = new TableStatements(resources, permissions);
     }
 
     static Backend open(Resources resources, Caller caller) {
@@ -117,7 +121,48 @@ final class LogBackend implements Backend {
     public Cursor scan(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
         return reporting(() -> relation.equals(SystemRelations.BAD_ROWS)
                 ? new BadRowListing(resources, permissions).scan(columns, execution)
-                : open(relation, columns, bounds, execution));
+                : withUncommitted(relation, columns, bounds, execution));
+    }
+
+    private Cursor withUncommitted(
+            Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
+        PendingRows uncommitted = tables.uncommitted(relation.name());
+        return uncommitted.isEmpty()
+                ? open(relation, columns, bounds, execution)
+                : uncommitted
+                        .over(open(relation, relation.columns(), bounds, execution))
+                        .select(columns.stream()
+                                .mapToInt(relation.columns()::indexOf)
+                                .toArray());
+    }
+
+    @Override
+    public List<Index> indexes(Relation relation) {
+        return reporting(() -> resources.indexes.of(resources.catalog.read(), relation.name()));
+    }
+
+    @Override
+    public Optional<IndexReader> index(Relation relation, List<Column> columns, Index index, Execution execution) {
+        RelationName name = relation.name();
+        return reporting(() -> {
+            String topic = relations.readable(relation).topic();
+            return resources.indexes.find(resources.catalog.read(), name, index).map(found -> {
+                resources.indexes.load(found, execution.cancellation());
+                warnings.sendRecent(name, topic, execution);
+                return new IndexScan(
+                        resources,
+                        permissions,
+                        execution,
+                        found,
+                        columns,
+                        () -> pin(name, execution),
+                        tables.uncommitted(name));
+            });
+        });
+    }
+
+    private ReadSnapshot.Pin pin(RelationName name, Execution execution) {
+        return snapshots.getOrDefault(execution, Map.of()).get(name);
     }
 
     private TopicScan open(Relation relation, List<Column> columns, List<ScanBound> bounds, Execution execution) {
@@ -126,11 +171,7 @@ final class LogBackend implements Backend {
         return new TopicScan(
                 resources,
                 permissions,
-                new TopicScan.Target(
-                        relation.name(),
-                        format,
-                        columns,
-                        snapshots.getOrDefault(execution, Map.of()).get(relation.name())),
+                new TopicScan.Target(relation.name(), format, columns, pin(relation.name(), execution)),
                 bounds,
                 execution);
     }
@@ -147,6 +188,7 @@ final class LogBackend implements Backend {
         return switch (command) {
             case Command.Subscribe subscribe -> Subscription.columns(subscribe.relation());
             case Command.ShowObjects show -> Listings.columns(show.kind());
+            case Command.Modification change -> change.returning();
             case Command.ShowCreate _ -> Listings.STATEMENT;
             case Command.Explain _, Command.ExplainObject _ -> Listings.PLAN;
             default -> List.of();
@@ -157,6 +199,7 @@ final class LogBackend implements Backend {
     public Result execute(Command command, Execution execution) {
         Creation creation = new Creation(resources, permissions, relations, execution);
         Listings listings = new Listings(resources, permissions);
+        warnings.forget();
         return reporting(() -> switch (command) {
             case Command.CreateSource create -> creation.source(create);
             case Command.CreateTable create -> creation.table(create);
@@ -166,12 +209,9 @@ final class LogBackend implements Backend {
             case Command.CreateSink create -> creation.sink(create);
             case Command.Rename _, Command.Pause _ -> throw SqlException.unsupported("this ALTER statement");
             case Command.Drop drop -> new Lifecycle(resources).drop(drop, permissions, execution);
-            case Command.Insert insert ->
-                Result.done("INSERT 0 " + writer(insert.table(), true).write(insert.plan(), false, true, execution));
-            case Command.Update update ->
-                Result.done("UPDATE " + writer(update.table(), false).write(update.plan(), true, true, execution));
-            case Command.Delete delete ->
-                Result.done("DELETE " + writer(delete.table(), false).write(delete.plan(), true, false, execution));
+            case Command.CreateIndex create -> new IndexStatements(resources, permissions, execution).create(create);
+            case Command.DropIndex drop -> new IndexStatements(resources, permissions, execution).drop(drop);
+            case Command.Modification change -> tables.run(change, execution);
             case Command.Flush _ -> new Flush(resources, permissions, execution).all();
             case Command.Subscribe subscribe -> Result.rows(describe(command), subscribe(subscribe, execution));
             case Command.AlterSource alter ->
@@ -188,22 +228,32 @@ final class LogBackend implements Backend {
         });
     }
 
-    private TableWriter writer(Relation table, boolean onlyInserts) {
-        Catalog catalog = resources.catalog.read();
-        resources.closeWritersExcept(catalog);
-        CatalogEntry entry = catalog.owner(table.name())
-                .filter(found -> found.kind() == ObjectKind.TABLE)
-                .orElseThrow(() -> SqlState.WRONG_OBJECT_TYPE.error(
-                        "cannot change \"" + table.name() + "\", because it was not made by CREATE TABLE"));
-        CatalogEntry.Member member = catalog.member(table.name()).orElseThrow();
-        permissions.require(Permissions.Action.WRITE, member.format().topic());
-        if (!member.relation().equals(table)) {
-            throw SqlState.SERIALIZATION_FAILURE.error(entry.describe() + " was replaced during the statement");
-        }
-        if (!onlyInserts && member.format().isAppendOnly()) {
-            throw SqlState.FEATURE_NOT_SUPPORTED.error(entry.describe() + " is append-only");
-        }
-        return resources.writer(entry);
+    @Override
+    public void begin() {
+        tables.begin();
+    }
+
+    @Override
+    public int savepoint() {
+        return tables.savepoint();
+    }
+
+    @Override
+    public void rollbackTo(int savepoint) {
+        tables.rollbackTo(savepoint);
+    }
+
+    @Override
+    public void commit(Execution execution) {
+        reporting(() -> {
+            tables.commit(execution);
+            return null;
+        });
+    }
+
+    @Override
+    public void rollback() {
+        tables.end();
     }
 
     /** Turns the failures of other services into SQL errors. */

@@ -16,9 +16,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 
 /** The epochs of this node's topics. Thread-safe. */
@@ -29,6 +31,14 @@ record NodeEpochs(Resources resources) implements Epochs {
     static final long COMPACTION_LAG_MILLIS = 60_000;
 
     private static final long CLOCK_SKEW_MILLIS = 10_000;
+
+    /** A partition had every row at an offset, and so at all later ones. That saves most lookups a read of the log. */
+    record Intact(long end, long checkedAt) {
+
+        boolean isRecent() {
+            return System.nanoTime() - checkedAt < TimeUnit.SECONDS.toNanos(1);
+        }
+    }
 
     @Override
     public Timeline timeline() {
@@ -142,8 +152,18 @@ record NodeEpochs(Resources resources) implements Epochs {
         if (!format.own() || format.isAppendOnly()) {
             return true;
         }
+        TopicPartition key = new TopicPartition(format.topic(), partition);
+        Intact known = resources.intact.get(key);
+        if (known != null && known.end <= end && known.isRecent()) {
+            return true;
+        }
+        Intact checked = new Intact(end, System.nanoTime());
         PartitionReader later = new PartitionReader(resources.topics.reader(format.topic(), partition), end);
         Record first = later.next(later.stableOffset(), new Cancellation());
-        return first == null || !mayBeCompacted(format.topic(), System.currentTimeMillis() - first.timestamp());
+        if (first != null && mayBeCompacted(format.topic(), System.currentTimeMillis() - first.timestamp())) {
+            return false;
+        }
+        resources.intact.put(key, checked);
+        return true;
     }
 }

@@ -6,7 +6,6 @@ import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.platform.Node;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
@@ -70,7 +69,7 @@ record ReadSnapshot(Resources resources, Execution execution) {
                         table -> new Pin(
                                 List.of(resources
                                         .epochs()
-                                        .reader(Topics.of(table.name()), 0)
+                                        .reader(table.resource(), 0)
                                         .settledOffset(execution.cancellation())),
                                 null)));
     }
@@ -92,13 +91,17 @@ record ReadSnapshot(Resources resources, Execution execution) {
                 checkedAt = System.nanoTime();
             }
         }
-        if (formats.size() > 1) {
+        if (formats.size() > 1 && resources.node.hasBoundedDefaults()) {
             throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
                     "the relations " + formats.keySet()
                             + " have no epoch in common, because one of them or of their inputs has stopped; see SHOW MATERIALIZED VIEWS and SHOW SOURCES, or SET consistent_reads = off");
         }
-        execution.notice(formats.keySet().iterator().next()
-                + " has stopped outside an epoch, and may show a part of a transaction");
+        execution.notice(
+                formats.size() > 1
+                        ? "the relations " + formats.keySet()
+                                + " have no epoch in common, and may show different transactions"
+                        : formats.keySet().iterator().next()
+                                + " has stopped outside an epoch, and may show a part of a transaction");
         return Map.of();
     }
 
@@ -119,6 +122,21 @@ record ReadSnapshot(Resources resources, Execution execution) {
                                         snapshot.ends().get(ids.get(name)),
                                         epochs.timeline().table(ids.get(name)).orElse(null)))))
                 .filter(ends -> ends.keySet().stream().allMatch(name -> isReadable(formats.get(name), ends.get(name))));
+    }
+
+    /**
+     * Returns false if compaction may have removed rows of the snapshot, and the caller must read on to the end. That is
+     * an error, except in a data directory of a release whose queries had no snapshots and never failed for one.
+     */
+    boolean isIntact(RelationName name, TopicFormat format, int partition, long end) {
+        if (resources.epochs().isIntact(format, partition, end)) {
+            return true;
+        } else if (resources.node.hasBoundedDefaults()) {
+            throw SqlState.SERIALIZATION_FAILURE.error("the snapshot of " + name + " is too old; raise "
+                    + NodeEpochs.COMPACTION_LAG + " of its topic, or SET consistent_reads = off");
+        }
+        execution.notice("the snapshot of " + name + " is too old, so it shows later transactions too");
+        return false;
     }
 
     private boolean isReadable(TopicFormat format, Pin pin) {

@@ -29,6 +29,7 @@ import io.millrace.streams.flow.FlowProgram;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.osgi.framework.BundleContext;
 
@@ -37,6 +38,8 @@ final class Resources implements Host, AutoCloseable {
 
     /** State beyond this part of the heap goes to disk. */
     private static final int HEAP_DIVISOR = 4;
+    /** Indexes have a part of their own, so that a read never moves the state of a view to disk. */
+    private static final int INDEX_HEAP_DIVISOR = 10;
     /** Of a smaller heap, the node and the buffers of a job leave only half as much. */
     private static final long SMALL_HEAP_BYTES = 192L << 20;
 
@@ -48,6 +51,8 @@ final class Resources implements Host, AutoCloseable {
     final SourceTables tables = new SourceTables(this);
     final Rebuilds rebuilds = new Rebuilds(this);
     final DatabaseWatch databases;
+    final Indexes indexes;
+    final Map<TopicPartition, NodeEpochs.Intact> intact = new ConcurrentHashMap<>();
     final HealthMonitor health = new HealthMonitor(this);
     private final StateSpace space;
 
@@ -65,6 +70,8 @@ final class Resources implements Host, AutoCloseable {
         space = new StateSpace(
                 NodeConfig.of(context).data().resolve("sql/state"),
                 heap / HEAP_DIVISOR / (heap < SMALL_HEAP_BYTES ? 2 : 1));
+        indexes = new Indexes(
+                this, new StateSpace(NodeConfig.of(context).data().resolve("sql/indexes"), heap / INDEX_HEAP_DIVISOR));
     }
 
     FlowProgram define(String job, Map<String, String> config) {
@@ -153,12 +160,12 @@ final class Resources implements Host, AutoCloseable {
     }
 
     TableWriter writer(CatalogEntry table) {
-        return writers.computeIfAbsent(
-                table.id(), _ -> new TableWriter(this, table.members().getFirst()));
+        return writers.computeIfAbsent(table.id(), _ -> new TableWriter(this, table));
     }
 
     /** Closes the writers of tables that any node has dropped. */
     void closeWritersExcept(Catalog current) {
+        intact.values().removeIf(known -> !known.isRecent());
         for (String id : writers.keySet()) {
             TableWriter dropped = current.entries().values().stream()
                             .anyMatch(entry -> entry.id().equals(id))
@@ -173,6 +180,7 @@ final class Resources implements Host, AutoCloseable {
     @Override
     public void close() {
         health.close();
+        indexes.close();
         closeWritersExcept(Catalog.EMPTY);
         catalog.close();
         log.close();

@@ -164,18 +164,22 @@ final class TopicScan implements Cursor {
 
     private Object[] nextFolded(Part part) {
         if (folded == null) {
-            boolean more = true;
-            while (more) {
-                more = read(part, part.end);
-            }
-            if (target.pin != null && !resources.epochs().isIntact(format, part.number, part.end)) {
-                throw SqlState.SERIALIZATION_FAILURE.error("the snapshot of " + target.name + " is too old; raise "
-                        + NodeEpochs.COMPACTION_LAG + " of its topic, or SET consistent_reads = off");
+            readTo(part, part.end);
+            if (target.pin != null
+                    && !new ReadSnapshot(resources, execution).isIntact(target.name, format, part.number, part.end)) {
+                readTo(part, part.reader.stableOffset());
             }
             requireNoBadRows();
             folded = part.source.rows();
         }
         return folded.next();
+    }
+
+    private void readTo(Part part, long end) {
+        boolean more = true;
+        while (more) {
+            more = read(part, end);
+        }
     }
 
     /** Reads one record, and returns false if there is none before the offset. */

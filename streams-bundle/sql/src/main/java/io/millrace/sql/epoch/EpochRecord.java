@@ -31,6 +31,13 @@ public sealed interface EpochRecord {
         /** No offset of the topic has the table's state at this epoch. */
         public static final long UNKNOWN = -1;
 
+        /** The position of a transaction that changes several tables. Its records precede its outcome. */
+        public static final long SEVERAL_TABLES = -1;
+
+        boolean isOfSeveralTables() {
+            return position == SEVERAL_TABLES;
+        }
+
         @Override
         public String key() {
             return origin;

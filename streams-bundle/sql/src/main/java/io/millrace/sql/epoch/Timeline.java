@@ -43,6 +43,9 @@ public final class Timeline {
     /** By topic, the epoch of its own last swap. */
     private final Map<String, Long> swaps = new HashMap<>();
 
+    /** By the topic of a table, the end of its last transaction with other tables. A late record must not undo a part of it. */
+    private final Map<String, Long> floors = new HashMap<>();
+
     private final Map<Runnable, Collection<String>> listeners = new HashMap<>();
 
     public synchronized void apply(long offset, EpochRecord record) {
@@ -53,9 +56,13 @@ public final class Timeline {
             when tick.ends().getOrDefault(Ticks.ID, Long.MAX_VALUE) < Ticks.newest(this) -> {}
             case EpochRecord.Commit commit ->
                 commit.ends().forEach((topic, end) -> {
-                    if (newest(topic)
-                            .filter(known -> known.ends().getFirst().equals(end))
-                            .isEmpty()) {
+                    if (commit.isOfSeveralTables()) {
+                        floors.merge(topic, end, Math::max);
+                    }
+                    if (end >= floors.getOrDefault(topic, end)
+                            && newest(topic)
+                                    .filter(known -> known.ends().getFirst().equals(end))
+                                    .isEmpty()) {
                         add(offset, new EpochRecord.Result(topic, 0, offset, Map.of(topic, end), List.of(end)));
                     }
                 });
@@ -93,6 +100,7 @@ public final class Timeline {
     public synchronized void remove(String key) {
         last.remove(key);
         results.remove(key);
+        floors.remove(key);
         barriers.remove(key);
         swaps.remove(key);
     }
@@ -100,6 +108,7 @@ public final class Timeline {
     public synchronized void clear() {
         last.clear();
         results.clear();
+        floors.clear();
         barriers.clear();
         swaps.clear();
     }

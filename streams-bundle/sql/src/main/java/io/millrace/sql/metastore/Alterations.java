@@ -1,5 +1,7 @@
 package io.millrace.sql.metastore;
 
+import io.millrace.sql.catalog.Index;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,9 +14,17 @@ import java.util.TreeMap;
  * @param widths      by topic, the number of columns that it sees of a view that has gained more
  */
 public record Alterations(
-        String worker, String resource, boolean paused, Replacement replacement, Map<String, Integer> widths) {
+        String worker,
+        String resource,
+        boolean paused,
+        Replacement replacement,
+        Map<String, Integer> widths,
+        List<DeclaredIndex> indexes) {
 
-    public static final Alterations NONE = new Alterations(null, null, false, null, Map.of());
+    public static final Alterations NONE = new Alterations(null, null, false, null, Map.of(), List.of());
+
+    /** @param topicId tells which of the object's relations has it */
+    public record DeclaredIndex(String topicId, Index index) {}
 
     /** Tells Jackson what not to store. */
     public static final class Omitted {
@@ -30,21 +40,25 @@ public record Alterations(
     }
 
     public Alterations withNames(String newWorker, String newResource) {
-        return new Alterations(newWorker, newResource, paused, replacement, widths);
+        return new Alterations(newWorker, newResource, paused, replacement, widths, indexes);
     }
 
     public Alterations withPaused(boolean nowPaused) {
-        return new Alterations(worker, resource, nowPaused, replacement, widths);
+        return new Alterations(worker, resource, nowPaused, replacement, widths, indexes);
     }
 
     public Alterations with(Replacement newReplacement) {
-        return new Alterations(worker, resource, paused, newReplacement, widths);
+        return new Alterations(worker, resource, paused, newReplacement, widths, indexes);
+    }
+
+    public Alterations withIndexes(List<DeclaredIndex> newIndexes) {
+        return new Alterations(worker, resource, paused, replacement, widths, newIndexes);
     }
 
     /** An earlier width stays. */
     Alterations withWidth(String topic, int width) {
         Map<String, Integer> all = new TreeMap<>(widths);
         all.putIfAbsent(topic, width);
-        return new Alterations(worker, resource, paused, replacement, all);
+        return new Alterations(worker, resource, paused, replacement, all, indexes);
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
@@ -35,10 +35,14 @@ public final class FencedWriter implements AutoCloseable {
     private static final int TRANSACTION_TIMEOUT_MS = 15_000;
 
     private static final int ATTEMPTS = 20;
-    private static final long LOCK_WAIT_MS = 100;
 
     /** @param value null for a tombstone */
-    public record Write(byte[] key, byte[] value) {}
+    public record Write(byte[] key, byte[] value) {
+
+        public long bytes() {
+            return (key == null ? 0L : key.length) + (value == null ? 0 : value.length);
+        }
+    }
 
     private final Node node;
     private final String topic;
@@ -52,51 +56,76 @@ public final class FencedWriter implements AutoCloseable {
 
     /** @param cycle reads the topic to its high watermark and returns what to write; it may be called again */
     public void write(Cancellation cancellation, Supplier<List<Write>> cycle) {
-        acquire(cancellation);
+        write(List.of(this), cancellation, 0, () -> List.of(cycle.get()), () -> true);
+    }
+
+    /**
+     * Writes several topics in the transaction of the first. The writers of the others are fenced only once its records are
+     * in their topics: a cycle that starts later waits for those records, and an earlier one has either committed or fails.
+     *
+     * @param writers in an order that all callers share
+     * @param cycle returns the writes of each
+     * @param mayCommit must return false if an earlier cycle has committed since this one has read
+     */
+    public static void write(
+            List<FencedWriter> writers,
+            Cancellation cancellation,
+            long lockTimeoutMillis,
+            Supplier<List<List<Write>>> cycle,
+            BooleanSupplier mayCommit) {
+        List<FencedWriter> locked = new ArrayList<>();
         try {
-            for (int attempt = 1; !attempt(cycle); attempt++) {
+            for (FencedWriter writer : writers) {
+                Locks.acquire(writer.lock, cancellation, lockTimeoutMillis);
+                locked.add(writer);
+            }
+            for (int attempt = 1; !writers.getFirst().attempt(writers, cycle, mayCommit); attempt++) {
                 if (attempt == ATTEMPTS) {
                     throw SqlState.SERIALIZATION_FAILURE.error(
-                            "other nodes keep writing to topic " + topic + "; try again");
+                            "other nodes keep writing to topic " + writers.getFirst().topic + "; try again");
                 }
                 cancellation.check();
                 // Nodes that pause equally long would fence each other again.
                 Node.pause(Math.floorMod(System.nanoTime() / 1000, 20L * attempt * attempt));
             }
         } finally {
-            lock.unlock();
+            locked.forEach(writer -> writer.lock.unlock());
         }
     }
 
-    private void acquire(Cancellation cancellation) {
-        try {
-            while (!lock.tryLock(LOCK_WAIT_MS, TimeUnit.MILLISECONDS)) {
-                cancellation.check();
-            }
-        } catch (InterruptedException e) {
-            throw Node.interrupted(e);
-        }
-    }
-
-    private boolean attempt(Supplier<List<Write>> cycle) {
+    private boolean attempt(List<FencedWriter> writers, Supplier<List<List<Write>>> cycle, BooleanSupplier mayCommit) {
+        boolean inTransaction = false;
         boolean committing = false;
         boolean reused = producer != null;
         try {
             Producer<byte[], byte[]> writer = reused ? producer : open();
-            List<Write> writes = cycle.get();
-            if (writes.isEmpty()) {
+            List<List<Write>> writes = cycle.get();
+            if (writes.stream().allMatch(List::isEmpty)) {
                 return true;
             }
             writer.beginTransaction();
+            inTransaction = true;
             List<Future<RecordMetadata>> sent = new ArrayList<>();
-            writes.forEach(write -> sent.add(writer.send(new ProducerRecord<>(topic, 0, write.key, write.value))));
+            for (int i = 0; i < writers.size(); i++) {
+                for (Write write : writes.get(i)) {
+                    sent.add(writer.send(new ProducerRecord<>(writers.get(i).topic, 0, write.key, write.value)));
+                }
+            }
             writer.flush();
             sent.forEach(Node::await);
-            committing = true;
-            writer.commitTransaction();
-            return true;
+            for (FencedWriter other : writers.subList(1, writers.size())) {
+                other.close();
+                other.open();
+            }
+            committing = mayCommit.getAsBoolean();
+            if (committing) {
+                writer.commitTransaction();
+                inTransaction = false;
+            }
+            return committing;
         } catch (KafkaException | IllegalStateException e) {
             abort();
+            writers.forEach(FencedWriter::close);
             if (isFenced(e) || (reused && !committing)) {
                 LOG.debug("repeating a write to topic {}", topic, e);
                 return false;
@@ -107,6 +136,10 @@ public final class FencedWriter implements AutoCloseable {
                             + (committing ? ", and it is unknown whether the change is committed: " : ": ")
                             + e.getMessage(),
                     e);
+        } finally {
+            if (inTransaction) {
+                abort();
+            }
         }
     }
 
