@@ -64,7 +64,6 @@ public final class Settings {
                     new Setting("integer_datetimes", "on", "", true),
                     new Setting("IntervalStyle", "postgres", "", true),
                     new Setting("is_superuser", "off", "", true),
-                    new Setting("jit", "off", "false|0", false),
                     new Setting("lc_collate", "C", "", false),
                     new Setting("lc_ctype", "C", "", false),
                     new Setting("max_identifier_length", "249", "", false),
