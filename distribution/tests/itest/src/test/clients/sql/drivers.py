@@ -105,7 +105,7 @@ def sqlalchemy_core():
 async def sqlalchemy_asyncpg():
     engine = create_async_engine("postgresql+asyncpg://")
     async with engine.connect() as connection:
-        await connection.run_sync(reflect)
+        print((await connection.execute(sa.text(KINDS))).all())
     await engine.dispose()
 
 

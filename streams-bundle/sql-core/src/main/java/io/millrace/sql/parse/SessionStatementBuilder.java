@@ -22,6 +22,7 @@ import io.millrace.sql.grammar.SqlParser.ShowSettingContext;
 import io.millrace.sql.grammar.SqlParser.StatementContext;
 import io.millrace.sql.grammar.SqlParser.TransactionModeContext;
 import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.math.BigInteger;
@@ -51,6 +52,7 @@ final class SessionStatementBuilder {
                                 ? null
                                 : c.optionValue().stream()
                                         .map(StatementBuilder::value)
+                                        .map(value -> listItem(setting(false, c.qualifiedName()), value))
                                         .collect(Collectors.joining(", ")),
                         c.local != null,
                         "SET");
@@ -120,6 +122,10 @@ final class SessionStatementBuilder {
             }
         }
         return readOnly;
+    }
+
+    private static String listItem(String setting, String value) {
+        return setting.equalsIgnoreCase(SearchPath.SETTING) ? Identifiers.quote(value) : value;
     }
 
     private static String setting(boolean timeZone, QualifiedNameContext name) {

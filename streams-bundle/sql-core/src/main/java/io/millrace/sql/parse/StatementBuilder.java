@@ -136,7 +136,10 @@ final class StatementBuilder {
             case CreateIndexContext c -> modifications.createIndex(c, table(c.qualifiedName(), null));
             case DropIndexContext c ->
                 new Statement.DropIndex(
-                        c.qualifiedName().stream().map(StatementBuilder::name).toList(), c.IF() != null);
+                        c.qualifiedName().stream()
+                                .map(StatementBuilder::written)
+                                .toList(),
+                        c.IF() != null);
             case InsertContext c -> modifications.insert(c, table(c.qualifiedName(), c.name()));
             case UpdateContext c -> modifications.update(c, table(c.qualifiedName(), c.name()));
             case DeleteContext c -> modifications.delete(c, table(c.qualifiedName(), c.name()));

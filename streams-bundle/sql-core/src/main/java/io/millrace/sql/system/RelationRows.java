@@ -112,7 +112,7 @@ record RelationRows(Rows rows, SystemCatalog catalog, SystemCatalog.Table table)
     private void addIndex(Row ofTable, SystemCatalog.TableIndex index) {
         List<Column> columns = relation().visibleColumns();
         List<Long> key =
-                Exprs.map(index.keys(), name -> Exprs.map(columns, Column::name).indexOf(name) + 1L);
+                Exprs.map(index.keys(), part -> Exprs.map(columns, Column::name).indexOf(part.column()) + 1L);
         named(index.oid(), index.name())
                 .set("relkind relam relnatts relreplident", "i", BuiltInRows.BTREE, key.size(), "n")
                 .addTo("pg_class");
@@ -121,7 +121,10 @@ record RelationRows(Rows rows, SystemCatalog catalog, SystemCatalog.Table table)
                 .set("indexname/conname/constraint_name", index.name().name())
                 .set("indnatts/indnkeyatts indkey/conkey", key.size(), key)
                 .set("indisunique/indisprimary indexdef", index.isPrimary(), catalog.definition(index.oid()))
-                .set("indoption/indcollation", Collections.nCopies(key.size(), 0L))
+                .set(
+                        "indoption",
+                        Exprs.map(index.keys(), part -> (part.descending() ? 1L : 0) + (part.nullsFirst() ? 2 : 0)))
+                .set("indcollation", Collections.nCopies(key.size(), 0L))
                 .set("indclass", Collections.nCopies(key.size(), BuiltInRows.OPERATOR_CLASS));
         row.addTo("pg_index", "pg_indexes");
         if (index.isPrimary()) {

@@ -2,6 +2,7 @@ package io.millrace.sql.system;
 
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.catalog.Cursor;
+import io.millrace.sql.catalog.Index;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.function.CatalogInfo;
 import io.millrace.sql.function.Routine;
@@ -36,7 +37,7 @@ public final class SystemCatalog implements CatalogInfo {
     record Table(long oid, Relation relation, List<TableIndex> indexes) {}
 
     /** @param constraint the id of the primary key; 0 for another index */
-    record TableIndex(long oid, RelationName name, List<String> keys, long constraint) {
+    record TableIndex(long oid, RelationName name, List<Index.Key> keys, long constraint) {
         boolean isPrimary() {
             return constraint != 0;
         }
@@ -105,21 +106,27 @@ public final class SystemCatalog implements CatalogInfo {
         tables.put(table.oid, table);
         definitions.put(table.oid, relation.definition() == null ? null : Secrets.mask(relation.definition()));
         if (!relation.primaryKey().isEmpty()) {
-            addIndex(table, relation.name().name() + "_pkey", relation.primaryKey(), true);
+            addIndex(table, Index.primary(relation), true);
+        }
+        for (Index index : relation.name().isSystem() ? List.<Index>of() : backend.indexes(relation)) {
+            if (!index.equals(Index.primary(relation))) {
+                addIndex(table, index, false);
+            }
         }
     }
 
     /** An index on a hidden column is hidden, too. */
-    private void addIndex(Table table, String name, List<String> keys, boolean primary) {
-        if (!Exprs.map(table.relation.visibleColumns(), Column::name).containsAll(keys)) {
+    private void addIndex(Table table, Index index, boolean primary) {
+        String name = index.name();
+        if (!Exprs.map(table.relation.visibleColumns(), Column::name).containsAll(index.columns())) {
             return;
         }
         RelationName fullName = new RelationName(table.relation.name().schema(), name);
         long oid = addClass(fullName);
         long constraint = primary ? newOid("constraint", fullName.toString()) : 0;
-        table.indexes.add(new TableIndex(oid, fullName, keys, constraint));
-        indexKeys.put(oid, Exprs.map(keys, Identifiers::quote));
-        String columns = "(" + String.join(", ", indexKeys.get(oid)) + ")";
+        table.indexes.add(new TableIndex(oid, fullName, index.keys(), constraint));
+        indexKeys.put(oid, Exprs.map(index.columns(), Identifiers::quote));
+        String columns = "(" + String.join(", ", Exprs.map(index.keys(), SystemCatalog::keyText)) + ")";
         definitions.put(
                 oid,
                 "CREATE %sINDEX %s ON %s USING btree %s"
@@ -131,6 +138,11 @@ public final class SystemCatalog implements CatalogInfo {
         if (primary) {
             definitions.put(constraint, "PRIMARY KEY " + columns);
         }
+    }
+
+    private static String keyText(Index.Key key) {
+        String nulls = key.nullsFirst() == key.descending() ? "" : key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
+        return Identifiers.quote(key.column()) + (key.descending() ? " DESC" : "") + nulls;
     }
 
     private static String qualified(RelationName name) {

@@ -126,8 +126,11 @@ final class Relations {
 
     boolean hasObject(RelationName name) {
         Catalog catalog = resources.catalog.read();
-        String topic = catalog.member(name).map(Relations::resource).orElse(Topics.of(name));
-        return catalog.owner(name).isPresent() && permissions.allows(Permissions.Action.DESCRIBE, topic);
+        Optional<CatalogEntry.Member> member = catalog.member(name).or(() -> IndexStatements.indexed(catalog, name));
+        return (member.isPresent() || catalog.owner(name).isPresent())
+                && permissions.allows(
+                        Permissions.Action.DESCRIBE,
+                        member.map(Relations::resource).orElse(Topics.of(name)));
     }
 
     /** A plain view has no rights of its own: reading it takes those of the relations that it reads. */
