@@ -188,6 +188,8 @@ final class TopicScan implements Cursor {
             Record record = part.reader.next(end, cancellation);
             if (record == null) {
                 part.reader.release();
+                // A decoder keeps its last record, and with that the whole slice.
+                part.source.use(decoder(part.number));
                 account.settle();
                 return false;
             }

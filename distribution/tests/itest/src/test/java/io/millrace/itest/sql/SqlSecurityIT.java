@@ -18,6 +18,8 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -70,6 +72,8 @@ class SqlSecurityIT {
                                 .body())
                         .contains(DENIED);
                 checkPasswords(node, admin);
+                checkInternalTopics(node, admin);
+                checkCreator(node, admin, shop);
                 checkRevocation(node, admin, ann);
             }
             try (Stream<Path> logs = Files.list(node.file("data/logs"))) {
@@ -137,6 +141,51 @@ class SqlSecurityIT {
                 .as("the stored settings")
                 .contains(SqlShop.PASSWORD)
                 .doesNotContain("[hidden]");
+    }
+
+    private void checkInternalTopics(SecuredNode node, SqlConnection admin) throws Exception {
+        node.addUser("bob", ", \"read\": [\"*\"]");
+        List<String> internal = admin.rows("SHOW TOPICS").stream()
+                .map(List::getFirst)
+                .filter(topic -> topic.startsWith("sql-"))
+                .toList();
+        assertThat(internal).anyMatch(topic -> topic.endsWith("-changelog"));
+        try (SqlConnection bob = connect(node, "bob", node.password("bob"));
+                Admin quotas = node.admin()) {
+            internal.forEach(topic -> bob.assertFails("TABLE \"" + topic + "\"", DENIED));
+            quotas.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "bob")),
+                            List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0)))))
+                    .all()
+                    .get();
+            // At that rate the query would take hours.
+            bob.run("SET statement_timeout = '1s'");
+            bob.assertFails("TABLE shop.orders", "57014");
+        }
+    }
+
+    private void checkCreator(SecuredNode node, SqlConnection admin, SqlShop shop) throws Exception {
+        node.addUser("eve", ", \"read\": [\"*\"], \"write\": [\"*\"]");
+        AclBinding connectors = new AclBinding(
+                new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                new AccessControlEntry("User:eve", "*", AclOperation.ALTER_CONFIGS, AclPermissionType.ALLOW));
+        try (SqlConnection eve = connect(node, "eve", node.password("eve"));
+                Admin acls = node.admin()) {
+            acls.createAcls(List.of(connectors)).all().get();
+            eve.run("CREATE SOURCE crm FROM '" + shop.url("shop") + "' WITH (tables = 'customers')");
+            eve.run("CREATE SINK copied FROM crm.customers INTO '" + shop.url("reports") + "'");
+            acls.deleteAcls(List.of(connectors.toFilter())).all().get();
+            node.await("the source to stop", () -> isDenied(admin, "SOURCES", "crm|STOPPED"));
+            node.await("the sink to wait", () -> isDenied(admin, "SINKS", "copied|WAITING"));
+            shop.source.run("INSERT INTO customers VALUES (9, 'east')");
+            acls.createAcls(List.of(connectors)).all().get();
+            shop.reports.await("TABLE customers", shop.source.run("TABLE customers"));
+        }
+    }
+
+    private static boolean isDenied(SqlConnection admin, String kind, String start) throws SQLException {
+        return admin.run("SHOW " + kind).stream()
+                .anyMatch(row -> row.startsWith(start) && row.contains("needs AlterConfigs"));
     }
 
     private static void checkRevocation(SecuredNode node, SqlConnection admin, SqlConnection ann) throws Exception {
