@@ -262,6 +262,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                     dataflow.partitions(),
                     options.topicConfig(output.isKeyed(), dataflow.isTransactional())));
             parts.job = job(create.name(), id, dataflow, options);
+            prepareTime(dataflow);
             create(
                     parts,
                     id,
@@ -275,6 +276,16 @@ record Creation(Resources resources, Permissions permissions, Relations relation
             }
         }
         return Result.done("CREATE MATERIALIZED VIEW");
+    }
+
+    private void prepareTime(Dataflow dataflow) {
+        if (!dataflow.lookupTopics().isEmpty()) {
+            // A row that is joined with an incomplete table stays wrong.
+            new Flush(resources, permissions, execution).topics(dataflow.lookupTopics());
+        }
+        if (dataflow.usesClock()) {
+            ViewClock.resetIfAhead(resources);
+        }
     }
 
     static CatalogEntry.Member member(Command.CreateMaterializedView create, RowFormat output) {

@@ -59,6 +59,17 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
         return Result.done("FLUSH");
     }
 
+    /** Waits for the objects that write the topics. */
+    void topics(Set<String> topics) {
+        Catalog catalog = resources.catalog.read();
+        flush(
+                catalog,
+                topics.stream()
+                        .flatMap(topic -> catalog.topicOwner(topic).stream())
+                        .distinct()
+                        .toList());
+    }
+
     private List<CatalogEntry> readable(List<CatalogEntry> entries) {
         return entries.stream()
                 .filter(entry -> entry.status() == CatalogEntry.Status.READY && Listings.mayRead(permissions, entry))

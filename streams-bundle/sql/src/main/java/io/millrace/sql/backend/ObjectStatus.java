@@ -70,6 +70,9 @@ record ObjectStatus(
                         .isPresent()) {
             state = "REPLACING";
         }
+        if (problem.isEmpty()) {
+            problem = ViewClock.problem(resources, entry).orElse("");
+        }
         boolean ready = entry.status() == CatalogEntry.Status.READY;
         return new ObjectStatus(
                 entry,
