@@ -128,3 +128,36 @@ select cu.id, jsonb_agg(jsonb_build_object('id', o.id, 'name', o.name) order by 
 select public_cu.id from cu public_cu where not exists (select from o where o.cu = public_cu.id having count(*) > 0) order by 1
 update o set amount = (select max(id) from cu where cu.id = o.cu) where cu in (select id from cu where region = 'n')
 select o.amount from o order by o.id
+
+-- Rows as JSON, records from JSON, named arguments, ties, periods, percentiles and regression
+create table pairs (id int primary key, x float8, y float8, took interval)
+insert into pairs values (1, 1, 2, '1 day'), (2, 2, 2, '3 hours'), (3, 3, 8, null), (4, null, 8, '1 mon'), (5, 6, 4, '0'), (6, 1, 2, '0')
+select json_agg(t), jsonb_agg(t.*), json_agg(row_to_json(t)), array_to_json(array_agg(t)), json_object_agg(id, t) from (select id, took from pairs order by id) t
+select to_json((id, (x, 'a'::text))), row_to_json(row(id)), json_build_object('row', a), jsonb_build_array(a, 1), (select to_jsonb(a)) from pairs a order by id
+select a.id, to_json(b), (select row_to_json(b)) from pairs a left join pairs b on b.id = a.id + 3 order by 1
+select count(distinct (x, y)), count((x, took)), count(a.*), count(distinct a) from pairs a
+select count(b), count(distinct b.*), json_agg(b order by a.id) from pairs a left join pairs b on b.id = a.id + 4
+select * from jsonb_to_recordset('[{"a": 1, "b": "x", "c": [1, null], "d": {"k": 1}, "e": 1.005}, {"a": "2", "b": [1], "c": "{3}", "d": null}, {"d": "s"}]') as t(a int, b text, c int[], d jsonb, e numeric(4,2))
+select * from json_to_record('{"a": {"b":  1}, "on": "2024-01-02", "ok": true}') as (a json, "on" date, ok bool)
+select id, t.* from pairs left join jsonb_to_recordset(case when id = 1 then '[{"a": 7}]'::jsonb end) t(a int) on true order by 1
+select * from jsonb_to_record(null) t(a int)
+select * from jsonb_to_recordset('[1]') t(a int)
+select * from jsonb_to_recordset('[{"a": 1.5}]') t(a int)
+select * from jsonb_to_recordset('[{"a": "abc"}]') t(a varchar(2))
+select * from jsonb_to_recordset('[]') t
+select doc['k'][0], doc['k']['-1'], doc[1], doc[null] from p order by id
+select jsonb_path_query(doc, '$.k[*] ? (@ >= $least)', vars => '{"least": 2}'), doc @? '$.k', doc @@ '$.k[0] == 1', doc @@ '$.k', jsonb_path_match(doc, 'exists($.z)') from p
+select make_interval(), make_interval(1, days => 2, secs := 1.5), make_date(day => 3, year => 2024, month => 2), jsonb_set('{}', '{a}', create_if_missing => false, replacement => '1')
+select make_interval(days => 1, 2)
+select make_interval(day => 1)
+select make_date(year => 2024, day => 1)
+select age(current_date - 3), pg_typeof(age(now())), pg_typeof(age(localtimestamp))
+select y from pairs order by y fetch first 2 rows with ties
+select y from pairs order by y desc offset 1 fetch next 3 rows with ties
+select y from pairs order by y offset 1 fetch first 0 rows with ties
+select y from pairs fetch first row with ties
+select (a, b) overlaps (c, d) from unnest('{01:00,02:00,null}'::time[]) a, unnest('{01:00,03:00,null}'::time[]) b, unnest('{01:00,02:00,null}'::time[]) c, unnest('{02:00,04:00,null}'::time[]) d order by a, b, c, d
+select (date '2024-01-01', interval '1 mon') overlaps (date '2024-01-31', date '2024-03-01'), (now(), interval '1 hour') overlaps (now() + interval '1 hour', interval '1 hour')
+select percentile_cont(0.4) within group (order by took), percentile_cont(array[0, 0.9, null]) within group (order by took), percentile_cont(array[0.3, 1]) within group (order by x), percentile_disc(array[0.5, 1]) within group (order by id), any_value(1) from pairs
+select corr(y, x)::real, covar_pop(y, x)::real, covar_samp(y, x)::real, regr_count(y, x), regr_avgx(y, x), regr_avgy(y, x), regr_slope(y, x)::real, regr_intercept(y, x)::real, regr_r2(y, x)::real, regr_sxx(y, x)::real, regr_sxy(y, x)::real, regr_syy(y, x)::real from pairs group by rollup (y) order by y
+select corr(y, x) over w::real, regr_count(y, x) over w from pairs window w as (order by id rows 2 preceding) order by id

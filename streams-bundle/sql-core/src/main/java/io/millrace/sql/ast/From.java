@@ -1,5 +1,6 @@
 package io.millrace.sql.ast;
 
+import io.millrace.sql.type.SqlType;
 import java.util.List;
 
 /** An item of a FROM clause as written. Optional parts are null. */
@@ -14,7 +15,9 @@ public sealed interface From {
 
     record Derived(Query query, boolean lateral, Alias alias, int position) implements From {}
 
-    record TableFunction(Expression.Invocation call, boolean ordinality, Alias alias, int position) implements From {}
+    /** @param types those of the alias's columns, if it defines a record */
+    record TableFunction(Expression.Invocation call, boolean ordinality, Alias alias, List<SqlType> types, int position)
+            implements From {}
 
     record Aliased(From from, Alias alias, int position) implements From {}
 

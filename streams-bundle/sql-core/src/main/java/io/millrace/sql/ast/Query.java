@@ -11,10 +11,11 @@ public record Query(
         List<SortItem> order,
         Expression offset,
         Expression limit,
+        boolean withTies,
         int position) {
 
     public static Query of(Body body, int position) {
-        return new Query(List.of(), false, body, List.of(), null, null, position);
+        return new Query(List.of(), false, body, List.of(), null, null, false, position);
     }
 
     public sealed interface Body {}

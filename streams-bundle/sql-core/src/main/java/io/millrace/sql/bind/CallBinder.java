@@ -16,7 +16,7 @@ import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.SqlType.Kind;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /** Binds one call of a function, an aggregate or a window function. */
 final class CallBinder {
@@ -27,7 +27,8 @@ final class CallBinder {
             Set.of("min", "max", "greatest", "least", "mode", "percentile_disc");
     private static final Set<String> PICKS_FIRST_ARGUMENT =
             Set.of("nullif", "any_value", "lag", "lead", "first_value", "last_value", "nth_value");
-    private static final Set<String> TAKES_ROW = Set.of("row_to_json", "to_json", "to_jsonb", "jsonb_agg");
+    private static final Pattern TAKES_ROWS =
+            Pattern.compile("(row_|array_)?to_jsonb?|jsonb?_(build_array|build_object|agg|object_agg)");
     private static final Set<String> COMPARES = Set.of(
             "greatest", "least", "array_position", "array_positions", "array_remove", "array_replace", "min", "max");
 
@@ -35,8 +36,18 @@ final class CallBinder {
     private final Binding binding;
     private final Expression.Invocation call;
     private final String name;
+    private final RowBinder rows;
+
+    /** Whether rows are taken as JSON. */
+    private final boolean takesRows;
 
     CallBinder(ExpressionBinder expressions, Expression.Invocation call) {
+        this(expressions, call, TAKES_ROWS.matcher(call.name()).matches());
+    }
+
+    private CallBinder(ExpressionBinder expressions, Expression.Invocation call, boolean takesRows) {
+        this.rows = new RowBinder(expressions);
+        this.takesRows = takesRows;
         this.expressions = expressions;
         this.binding = expressions.binding;
         this.call = call;
@@ -44,10 +55,13 @@ final class CallBinder {
     }
 
     Expr bind() {
-        Expr row = TAKES_ROW.contains(name) && call.arguments().size() == 1
-                ? wholeRow(call.arguments().getFirst())
-                : null;
-        List<Expr> arguments = row != null ? List.of(row) : expressions.bindAll(call.arguments());
+        if (name.equals("count") && takesOneRow()) {
+            Routine count = binding.functions.resolve(name, List.of(Expr.TRUE)).routine();
+            List<Expr> fields = rows.counted(call.arguments().getFirst(), call.distinct());
+            return aggregate(
+                    new FunctionResolver.Resolved(count, fields, SqlType.INT8), expressions.order(call.order()));
+        }
+        List<Expr> arguments = completed(Exprs.map(call.arguments(), this::argument));
         if (COMPARES.contains(name)) {
             arguments.stream().filter(argument -> !Typing.isUnknown(argument)).forEach(binding.typing::key);
         }
@@ -57,18 +71,51 @@ final class CallBinder {
             List<Expr> positions = call.withinGroup()
                     ? arguments
                     : Exprs.map(arguments, argument -> binding.enums.position(argument, labelled));
-            return binding.enums.label(bind(positions, binding.enums.sortKeys(order), null), labelled);
+            return binding.enums.label(bind(positions, binding.enums.sortKeys(order)), labelled);
         }
-        Expr bound = bind(arguments, order, row);
+        Expr bound = bind(arguments, order);
         return PICKS_FIRST_ARGUMENT.contains(name)
                         && arguments.getFirst().type().isEnum()
                 ? binding.typing.cast(bound, arguments.getFirst().type())
                 : bound;
     }
 
-    private Expr bind(List<Expr> given, List<SortKey> order, Expr row) {
+    private boolean takesOneRow() {
+        return call.arguments().size() == 1 && rows.isRow(call.arguments().getFirst());
+    }
+
+    private Expr argument(Expression argument) {
+        if (takesRows
+                && argument instanceof Expression.Invocation inner
+                && inner.name().equals("array_agg")) {
+            return binding.step(inner.position(), new CallBinder(expressions, inner, true)::bind);
+        }
+        return takesRows ? binding.step(argument.position(), () -> rows.json(argument)) : expressions.bind(argument);
+    }
+
+    /** Supplies the arguments and types that a shorter form of a call leaves out. */
+    private List<Expr> completed(List<Expr> arguments) {
+        Expr first = arguments.isEmpty() ? null : arguments.getFirst();
+        if (name.equals("age") && arguments.size() == 1) {
+            Expr today = expressions.bind(new Expression.Invocation("current_date", List.of(), call.position()));
+            return List.of(today, first);
+        }
+        for (int end = 1; name.equals("overlaps") && end < arguments.size(); end += 2) {
+            if (arguments.get(end).type().is(Kind.INTERVAL)) {
+                arguments.set(end, binding.functions.call("+", List.copyOf(arguments.subList(end - 1, end + 1))));
+            }
+        }
+        if (first != null && Typing.isUnknown(first) && (name.equals("to_char") || name.startsWith("percentile_"))) {
+            boolean array = first instanceof Literal(String text, SqlType _) && text.startsWith("{");
+            SqlType fraction = array ? SqlType.FLOAT8.arrayOf() : SqlType.FLOAT8;
+            arguments.set(0, binding.typing.cast(first, name.equals("to_char") ? SqlType.TIMESTAMPTZ : fraction));
+        }
+        return arguments;
+    }
+
+    private Expr bind(List<Expr> given, List<SortKey> order) {
         List<Expr> arguments = given;
-        Expr special = call.hasClauses() || arguments.isEmpty() ? null : special(arguments, row);
+        Expr special = call.hasClauses() || arguments.isEmpty() ? null : special(arguments);
         if (special != null) {
             return special;
         }
@@ -85,7 +132,8 @@ final class CallBinder {
         if (clock != null) {
             return clock;
         }
-        FunctionResolver.Resolved resolved = binding.functions.resolve(name, arguments);
+        FunctionResolver.Resolved resolved =
+                binding.functions.resolve(name.equals("json_agg") && takesOneRow() ? "json_rows_agg" : name, arguments);
         return switch (resolved.routine().category()) {
             case AGGREGATE, WINDOW -> aggregate(resolved, order);
             case SCALAR, SET -> function(resolved);
@@ -106,7 +154,7 @@ final class CallBinder {
     }
 
     /** Binds what looks like a function but has rules of its own; returns null for everything else. */
-    private Expr special(List<Expr> arguments, Expr row) {
+    private Expr special(List<Expr> arguments) {
         return switch (name) {
             case "coalesce" -> {
                 List<Expr> unified = binding.typing.unify(arguments, "COALESCE");
@@ -116,7 +164,7 @@ final class CallBinder {
             case "greatest", "least" ->
                 binding.functions.call(name, binding.typing.unify(arguments, Identifiers.upperCase(name)));
             case "nullif" -> arguments.size() == 2 ? nullIf(arguments.getFirst(), arguments.getLast()) : null;
-            case "row_to_json" -> row;
+            case "row_to_json" -> takesOneRow() ? arguments.getFirst() : null;
             case GROUPING ->
                 slots("grouping operations")
                         .add(new AggregateCall(GROUPING, arguments, false, Expr.TRUE, List.of(), SqlType.INT4));
@@ -150,28 +198,6 @@ final class CallBinder {
                 List.of(
                         compared.type().is(Kind.VARCHAR) ? binding.typing.cast(compared, SqlType.TEXT) : compared,
                         equal.argument(1)));
-    }
-
-    /** Returns a table's row as JSON, or null if the expression names no table. */
-    private Expr wholeRow(Expression argument) {
-        List<String> qualifier = switch (argument) {
-            case Expression.Star star -> star.qualifier();
-            case Expression.Name table
-            when table.parts().size() == 1 && expressions.scope.find(table.parts()) == null -> table.parts();
-            default -> null;
-        };
-        Scope.Range range = qualifier == null ? null : expressions.scope.range(qualifier);
-        if (range == null) {
-            return null;
-        }
-        if (range.nullable()) {
-            throw SqlException.unsupported("a whole row from the nullable side of an outer join");
-        }
-        return binding.functions.call(
-                "json_of_columns",
-                Scope.visible(range.fields()).stream()
-                        .flatMap(field -> Stream.of(Exprs.text(field.name()), field.expr()))
-                        .toList());
     }
 
     private Expr function(FunctionResolver.Resolved resolved) {

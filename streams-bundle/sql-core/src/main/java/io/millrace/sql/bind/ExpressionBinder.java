@@ -3,6 +3,7 @@ package io.millrace.sql.bind;
 import io.millrace.sql.ast.Expression;
 import io.millrace.sql.ast.Expression.Operation;
 import io.millrace.sql.ast.Query;
+import io.millrace.sql.function.Casts;
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Expr.Call;
 import io.millrace.sql.plan.Expr.Literal;
@@ -132,10 +133,15 @@ final class ExpressionBinder {
     }
 
     private Expr subscript(Expr container, List<Expression> indexes) {
+        if (container.type().is(Kind.JSONB) && indexes.size() == 1) {
+            Expr step = bind(indexes.getFirst());
+            if (!step.type().isString() && !Casts.isImplicit(step.type(), SqlType.INT4)) {
+                throw SqlState.DATATYPE_MISMATCH.error("a jsonb subscript must be an integer or text");
+            }
+            return binding.functions.call("jsonb_extract_path", List.of(container, typing.cast(step, SqlType.TEXT)));
+        }
         if (!container.type().array()) {
-            throw container.type().is(Kind.JSONB)
-                    ? SqlException.unsupported("a subscript on jsonb, in place of ->,")
-                    : SqlState.DATATYPE_MISMATCH.error("cannot subscript type " + Typing.name(container.type()));
+            throw SqlState.DATATYPE_MISMATCH.error("cannot subscript type " + Typing.name(container.type()));
         }
         List<Expr> arguments = Exprs.concat(List.of(container), Exprs.map(indexes, index -> {
             Expr bound = bindAs(index, SqlType.INT4, "an array subscript");

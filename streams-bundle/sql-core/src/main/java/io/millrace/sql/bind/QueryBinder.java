@@ -206,10 +206,31 @@ final class QueryBinder {
         if (query.limit() == null && query.offset() == null) {
             return body;
         }
+        if (query.withTies()) {
+            return new Open(withTies(body.plan(), query), body.outputs(), body.names());
+        }
         return new Open(
                 new Plan.Limit(body.plan(), count(query.offset(), "OFFSET"), count(query.limit(), "LIMIT")),
                 body.outputs(),
                 body.names());
+    }
+
+    /** The rows that tie with the last one are those whose rank is not above its position. */
+    private Plan withTies(Plan plan, Query query) {
+        if (query.order().isEmpty() || !(plan instanceof Plan.Sort sort)) {
+            throw SqlState.SYNTAX_ERROR.error("WITH TIES cannot be specified without ORDER BY clause");
+        }
+        Object count = binding.constant(count(query.limit(), "LIMIT"), "the count of WITH TIES");
+        Expr offset = count(query.offset(), "OFFSET");
+        long skipped = binding.constant(offset, "the offset of WITH TIES") instanceof Long rows ? rows : 0;
+        if (count instanceof Long rows ? rows < 0 : binding.parameters.hasValues()) {
+            throw SqlState.INVALID_ROW_COUNT_IN_LIMIT.error("the count of WITH TIES must not be negative or null");
+        }
+        long last = count instanceof Long rows && rows > 0
+                ? Math.min(rows, Integer.MAX_VALUE) + Math.clamp(skipped, 0, Integer.MAX_VALUE)
+                : 0;
+        Plan top = new Plan.TopN(sort.input(), List.of(), sort.order(), 0, last, Plan.Ranking.RANK, false);
+        return new Plan.Limit(new Plan.Sort(top, sort.order()), offset, Exprs.nullOf(SqlType.INT8));
     }
 
     private Expr count(Expression expression, String clause) {

@@ -2,6 +2,7 @@ package io.millrace.sql.bind;
 
 import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
@@ -97,13 +98,36 @@ record Scope(List<Range> ranges, List<Field> fields, Correlation outer) {
             throw missingTable(parts.get(parts.size() - 2));
         }
         if (parts.size() == 1 && knows(parts)) {
-            throw SqlException.unsupported("a whole row as a value");
+            throw SqlException.unsupported("a whole row as a value, other than in count and the JSON functions,");
         }
         throw SqlState.UNDEFINED_COLUMN.error("column "
-                + (parts.size() == 1 ? "\"" + parts.getFirst() + "\"" : String.join(".", parts)) + " does not exist");
+                + (parts.size() == 1 ? "\"" + parts.getFirst() + "\"" : String.join(".", parts)) + " does not exist"
+                + NearestName.hint(parts.getLast(), columnNames(parts.subList(0, parts.size() - 1))));
     }
 
-    private boolean knows(List<String> qualifier) {
+    /** Returns a column that is NULL exactly if an outer join has padded the table's row; null if none can have. */
+    Expr witness(List<String> qualifier) {
+        Range range = range(qualifier);
+        if (range == null) {
+            Expr inherited = outer.scope.witness(qualifier);
+            return inherited == null ? null : outer.capture(inherited);
+        }
+        if (range.nullable() && range.key().isEmpty()) {
+            throw SqlException.unsupported("a whole row without a primary key from the nullable side of an outer join");
+        }
+        return range.nullable() ? range.key().getFirst() : null;
+    }
+
+    /** Returns the names of a table's columns, or without a qualifier those of all, at this level and the outer ones. */
+    private List<String> columnNames(List<String> qualifier) {
+        Range range = qualifier.isEmpty() ? null : range(qualifier);
+        List<Field> own = range != null ? range.fields() : qualifier.isEmpty() ? fields : List.of();
+        return Exprs.concat(
+                Exprs.map(own, Field::name),
+                range != null || outer == null ? List.of() : outer.scope.columnNames(qualifier));
+    }
+
+    boolean knows(List<String> qualifier) {
         return range(qualifier) != null || (outer != null && outer.scope.knows(qualifier));
     }
 
@@ -164,7 +188,8 @@ record Scope(List<Range> ranges, List<Field> fields, Correlation outer) {
                 .orElse("?column?");
     }
 
-    private static SqlException missingTable(String name) {
-        return SqlState.UNDEFINED_TABLE.error("missing FROM-clause entry for table \"" + name + "\"");
+    private SqlException missingTable(String name) {
+        return SqlState.UNDEFINED_TABLE.error("missing FROM-clause entry for table \"" + name + "\""
+                + NearestName.hint(name, Exprs.map(ranges, Range::name)));
     }
 }

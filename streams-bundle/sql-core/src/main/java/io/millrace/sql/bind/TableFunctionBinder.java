@@ -13,6 +13,7 @@ import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.SqlType.Kind;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 /** Binds a function in a FROM clause: a time window, a set-returning function, or a scalar one. */
 final class TableFunctionBinder {
 
+    private static final Pattern RECORD = Pattern.compile("(jsonb?)_to_record(set)?");
     private static final Pattern EACH = Pattern.compile("(jsonb?)_each(_text)?");
 
     private final QueryBinder queries;
@@ -43,7 +45,41 @@ final class TableFunctionBinder {
     }
 
     FromBinder.Bound bind() {
+        Matcher record = RECORD.matcher(name);
+        if (record.matches() == function.types().isEmpty()) {
+            throw SqlState.SYNTAX_ERROR.error("a column definition list, as in AS t(id integer), is "
+                    + (record.matches() ? "required" : "not allowed") + " for " + name);
+        }
+        if (record.matches()) {
+            return records(record.group(1), record.group(2) != null);
+        }
         return isTimeWindow(function) ? timeWindow() : rows();
+    }
+
+    /** The plan returns the JSON objects, and each column is an expression that reads a member. */
+    private FromBinder.Bound records(String type, boolean set) {
+        if (arguments.size() != 1 || function.ordinality()) {
+            throw SqlState.UNDEFINED_FUNCTION.error(name + " takes one argument, and no WITH ORDINALITY");
+        }
+        Expr json = queries.clause(Scope.empty(queries.outer), "functions in FROM")
+                .bindAs(arguments.getFirst(), SqlType.parse(type), "the argument of " + name);
+        Expr objects = set
+                ? binding.functions.call(type + "_array_elements", List.of(json))
+                : binding.functions.call("unnest", List.of(binding.functions.call("array_of", List.of(json))));
+        List<Scope.Field> fields = new ArrayList<>();
+        for (SqlType wanted : function.types()) {
+            String column = function.alias().columns().get(fields.size());
+            Expr member = binding.functions.call(
+                    "json_record_field",
+                    List.of(
+                            Exprs.nullOf(wanted.unconstrained()),
+                            new Expr.Column(0, objects.type()),
+                            Exprs.text(column)));
+            fields.add(new Scope.Field(column, binding.typing.assign(member, wanted, column), false));
+        }
+        return new FromBinder.Bound(
+                new Plan.Expand(Plan.SINGLE_ROW, List.of(objects), false, false),
+                Scope.of(new Scope.Range(null, function.alias().name(), fields, List.of(), false), queries.outer));
     }
 
     private FromBinder.Bound rows() {

@@ -5,6 +5,8 @@ import io.millrace.sql.ast.Expression.Invocation;
 import io.millrace.sql.ast.Expression.Operation;
 import io.millrace.sql.ast.Query;
 import io.millrace.sql.grammar.SqlLexer;
+import io.millrace.sql.grammar.SqlParser.ArgumentContext;
+import io.millrace.sql.grammar.SqlParser.ArgumentsContext;
 import io.millrace.sql.grammar.SqlParser.ArithmeticContext;
 import io.millrace.sql.grammar.SqlParser.ArrayContext;
 import io.millrace.sql.grammar.SqlParser.AtTimeZoneContext;
@@ -75,6 +77,15 @@ final class ExpressionBuilder {
     /** Returns no expressions for null. */
     List<Expression> list(ExpressionsContext context) {
         return context == null ? List.of() : all(context.expression());
+    }
+
+    /** Returns no arguments for null. */
+    List<Expression> arguments(String function, ArgumentsContext context, int position) {
+        List<NamedArguments.Argument> arguments = new ArrayList<>();
+        for (ArgumentContext argument : context == null ? List.<ArgumentContext>of() : context.argument()) {
+            arguments.add(new NamedArguments.Argument(Tokens.name(argument.name()), build(argument.expression())));
+        }
+        return NamedArguments.place(function, arguments, position);
     }
 
     private List<Expression> all(List<ExpressionContext> contexts) {
@@ -164,6 +175,9 @@ final class ExpressionBuilder {
         }
         int position = Tokens.position((Token) context.getChild(1).getPayload());
         boolean negated = context.NOT() != null;
+        if (context.OVERLAPS() != null) {
+            return overlaps(operand, value(context.value(1)), position);
+        }
         if (context.BETWEEN() != null) {
             Expression low = value(context.value(1));
             Expression high = value(context.value(2));
@@ -203,6 +217,17 @@ final class ExpressionBuilder {
                         ? pattern.getFirst()
                         : new Invocation(
                                 context.SIMILAR() != null ? "similar_to_escape" : "like_escape", pattern, position));
+    }
+
+    private static Expression overlaps(Expression left, Expression right, int position) {
+        if (left instanceof Expression.Row(List<Expression> first, int _)
+                && right instanceof Expression.Row(List<Expression> second, int _)
+                && first.size() == 2
+                && second.size() == 2) {
+            return new Invocation(
+                    "overlaps", Stream.concat(first.stream(), second.stream()).toList(), position);
+        }
+        throw SqlState.SYNTAX_ERROR.error("OVERLAPS needs a start and an end in parentheses on either side", position);
     }
 
     private static Expression between(Expression operand, Expression low, Expression high, int position) {
@@ -390,8 +415,8 @@ final class ExpressionBuilder {
         }
         return new Invocation(
                 name,
-                list(context.expressions()),
-                context.expressions() == null && context.getChild(2).getText().equals("*"),
+                arguments(name, context.arguments(), position),
+                context.arguments() == null && context.getChild(2).getText().equals("*"),
                 context.DISTINCT() != null,
                 queries.order(context.orderBy(0)),
                 context.within != null,

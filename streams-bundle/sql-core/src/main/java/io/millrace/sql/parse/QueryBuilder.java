@@ -19,6 +19,7 @@ import io.millrace.sql.grammar.SqlParser.OrderByContext;
 import io.millrace.sql.grammar.SqlParser.QueryContext;
 import io.millrace.sql.grammar.SqlParser.QueryTableContext;
 import io.millrace.sql.grammar.SqlParser.QueryTermContext;
+import io.millrace.sql.grammar.SqlParser.RecordAliasContext;
 import io.millrace.sql.grammar.SqlParser.SelectContext;
 import io.millrace.sql.grammar.SqlParser.SelectItemContext;
 import io.millrace.sql.grammar.SqlParser.SetOperationContext;
@@ -80,6 +81,7 @@ final class QueryBuilder {
                     order(context.orderBy()),
                     offset,
                     limit(context.limit()),
+                    context.limit() != null && context.limit().TIES() != null,
                     Tokens.position(context));
             return query.body() instanceof Query.Nested(Query inner) ? merge(query, inner) : query;
         });
@@ -101,6 +103,7 @@ final class QueryBuilder {
                 outer.order().isEmpty() ? inner.order() : outer.order(),
                 outer.offset() == null ? inner.offset() : outer.offset(),
                 outer.limit() == null ? inner.limit() : outer.limit(),
+                outer.withTies() || inner.withTies(),
                 inner.position());
     }
 
@@ -296,18 +299,30 @@ final class QueryBuilder {
         return switch (context) {
             case NamedTableContext c ->
                 Tokens.table(c.qualifiedName(), c.value() == null ? null : expressions.value(c.value()), alias);
-            case FunctionTableContext c ->
-                new From.TableFunction(
-                        new Expression.Invocation(
-                                Tokens.builtInName(c.qualifiedName()), expressions.list(c.expressions()), position),
-                        c.ORDINALITY() != null,
-                        alias,
-                        position);
+            case FunctionTableContext c -> function(c, alias, position);
             case QueryTableContext c -> new From.Derived(build(c.query()), c.LATERAL() != null, alias, position);
             case NestedTableContext c ->
                 alias == null ? from(c.fromItem()) : new From.Aliased(from(c.fromItem()), alias, position);
-            default -> new From.TableFunction(windowFunction((WindowTableContext) context), false, alias, position);
+            default ->
+                new From.TableFunction(windowFunction((WindowTableContext) context), false, alias, List.of(), position);
         };
+    }
+
+    private From function(FunctionTableContext context, From.Alias alias, int position) {
+        String name = Tokens.builtInName(context.qualifiedName());
+        RecordAliasContext record = context.recordAlias();
+        return new From.TableFunction(
+                new Expression.Invocation(name, expressions.arguments(name, context.arguments(), position), position),
+                context.ORDINALITY() != null,
+                record == null
+                        ? alias
+                        : new From.Alias(
+                                record.range == null ? name : Tokens.name(record.range),
+                                record.fields.stream().map(Tokens::name).toList()),
+                record == null
+                        ? List.of()
+                        : record.typeName().stream().map(Tokens::type).toList(),
+                position);
     }
 
     /** Rewrites {@code TABLE(TUMBLE(TABLE t, DESCRIPTOR(c), ...))} to the short form {@code tumble(t, c, ...)}. */

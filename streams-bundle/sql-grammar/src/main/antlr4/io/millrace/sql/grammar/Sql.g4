@@ -185,7 +185,7 @@ orderBy : ORDER BY sortItem (',' sortItem)* ;
 
 sortItem : expression (ASC | DESC)? (NULLS (FIRST | LAST))? ;
 
-limit : LIMIT (ALL | expression) | FETCH (FIRST | NEXT) value? (ROW | ROWS) ONLY ;
+limit : LIMIT (ALL | expression) | FETCH (FIRST | NEXT) value? (ROW | ROWS) (ONLY | WITH TIES) ;
 
 offset : OFFSET expression (ROW | ROWS)? ;
 
@@ -202,7 +202,8 @@ joinType : INNER | (LEFT | RIGHT | FULL) OUTER? ;
 table
     : TABLE '(' name '(' TABLE qualifiedName (PARTITION BY (nameList | name))? ','
         DESCRIPTOR '(' time=name ')' ',' expressions ')' ')' alias?           # windowTable
-    | LATERAL? qualifiedName '(' expressions? ')' (WITH ORDINALITY)? alias?   # functionTable
+    | LATERAL? qualifiedName '(' arguments? ')' (WITH ORDINALITY)?
+        (alias | recordAlias)?                                                # functionTable
     | qualifiedName (FOR SYSTEM_TIME AS OF value)? alias?                     # namedTable
     | LATERAL? '(' query ')' alias?                                           # queryTable
     | '(' fromItem ')' alias?                                                 # nestedTable
@@ -210,9 +211,15 @@ table
 
 alias : AS? name nameList? ;
 
+recordAlias : (AS | AS? range=name) '(' fields+=name typeName (',' fields+=name typeName)* ')' ;
+
 // Expressions, from the lowest precedence to the highest
 
 expressions : expression (',' expression)* ;
+
+arguments : argument (',' argument)* ;
+
+argument : (name ('=>' | ':='))? expression ;
 
 expression : conjunction (OR conjunction)* ;
 
@@ -229,6 +236,7 @@ quantified : (ANY | SOME | ALL) '(' (query | expression) ')' ;
 predicate
     : value
         ( NOT? BETWEEN SYMMETRIC? value AND value
+        | OVERLAPS value
         | NOT? IN '(' (query | expressions) ')'
         | NOT? (LIKE | ILIKE | SIMILAR TO) (quantified | value (ESCAPE value)?)
         )?
@@ -275,7 +283,7 @@ primary
     | ARRAY '[' expressions? ']'                                                # array
     | ROW '(' expressions ')'                                                   # row
     | '(' expressions ')' ('.' label)?                                          # parenthesized
-    | (qualifiedName | LEFT | RIGHT) '(' ('*' | (ALL | DISTINCT)? expressions orderBy?)? ')'
+    | (qualifiedName | LEFT | RIGHT) '(' ('*' | (ALL | DISTINCT)? arguments orderBy?)? ')'
         (WITHIN GROUP '(' within=orderBy ')')?
         (FILTER '(' WHERE expression ')')?
         (OVER (window | name))?                                                 # functionCall
@@ -318,7 +326,7 @@ unreserved
     | NULLS | OF | OPERATOR | ORDINALITY | OVER | OVERLAY | PARTITION | POSITION | PRECEDING | PRECISION | PREPARE
     | RANGE | READ | RECURSIVE | REPEATABLE | REPLACE | RESET | RESTRICT | ROLLBACK | ROLLUP | ROW | ROWS | SECOND
     | SERIALIZABLE | SESSION | SET | SETS | SHOW | SINK | SINKS | SOURCE | SOURCES | START | SUBSCRIBE | SUBSTRING
-    | SYSTEM_TIME | TABLES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
+    | SYSTEM_TIME | TABLES | TIES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
     | UNCOMMITTED | UNKNOWN | UPDATE | VALUES | VARYING | VIEW | VIEWS | WATERMARK | WITHIN | WITHOUT | WORK
     | COPY | CURSOR | DECLARE | EXECUTE | HOLD | MOVE | RELEASE | SAVEPOINT
     | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH | PAUSE | RENAME | RESUME | CONCURRENTLY | CONFLICT | DO | INDEX | NOTHING
@@ -358,6 +366,7 @@ ROW : 'ROW'; ROWS : 'ROWS'; SECOND : 'SECOND'; SELECT : 'SELECT'; SERIALIZABLE :
 SESSION_USER : 'SESSION_USER'; SET : 'SET'; SETS : 'SETS'; SHOW : 'SHOW'; SIMILAR : 'SIMILAR'; SINK : 'SINK';
 SINKS : 'SINKS'; SOME : 'SOME'; SOURCE : 'SOURCE'; SOURCES : 'SOURCES'; START : 'START'; SUBSCRIBE : 'SUBSCRIBE';
 SUBSTRING : 'SUBSTRING'; SYMMETRIC : 'SYMMETRIC'; SYSTEM_TIME : 'SYSTEM_TIME'; TABLE : 'TABLE'; TABLES : 'TABLES';
+TIES : 'TIES';
 TABLESAMPLE : 'TABLESAMPLE'; THEN : 'THEN'; TIME : 'TIME'; TIMESTAMP : 'TIMESTAMP'; TO : 'TO'; TOPIC : 'TOPIC';
 TOPICS : 'TOPICS'; TRAILING : 'TRAILING'; TRANSACTION : 'TRANSACTION'; TRIM : 'TRIM'; TRUE : 'TRUE';
 TRUNCATE : 'TRUNCATE'; UNBOUNDED : 'UNBOUNDED'; UNCOMMITTED : 'UNCOMMITTED'; UNION : 'UNION'; UNIQUE : 'UNIQUE';
@@ -369,7 +378,7 @@ WITH : 'WITH'; WITHIN : 'WITHIN'; WITHOUT : 'WITHOUT'; WORK : 'WORK'; WRITE : 'W
 
 SYMBOL
     : '||' | '->' | '->>' | '#>' | '#>>' | '#-' | '@>' | '<@' | '?' | '?|' | '?&' | '&&' | '&' | '|' | '#' | '<<' | '>>'
-    | '~' | '~*' | '!~' | '!~*' | '~~' | '~~*' | '!~~' | '!~~*' | '^@' | '@' | '|/' | '||/'
+    | '~' | '~*' | '!~' | '!~*' | '~~' | '~~*' | '!~~' | '!~~*' | '^@' | '@' | '|/' | '||/' | '@?' | '@@'
     ;
 SEMICOLON : ';' ;
 NUMBER : ([0-9]+ ('.' [0-9]*)? | '.' [0-9]+) ('E' [+-]? [0-9]+)? ;

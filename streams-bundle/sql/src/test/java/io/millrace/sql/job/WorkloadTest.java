@@ -53,6 +53,18 @@ class WorkloadTest {
         server.close();
     }
 
+    /** The queries were written without regard to what is supported. Do not adapt them. */
+    @Test
+    void mostEverydayQueriesRunAndAreAcceptedAsViews() throws SQLException {
+        int queries = compare("shop", "queries.sql");
+        System.out.printf(
+                "Of %d everyday queries, %d run and %d are accepted as views%n",
+                queries, queries - rejectedQueries.size(), queries - rejectedViews.size());
+        rejectedViews.forEach(System.out::println);
+        assertThat(rejectedQueries).hasSizeLessThanOrEqualTo(queries * 5 / 100);
+        assertThat(rejectedViews).hasSizeLessThanOrEqualTo(queries * 15 / 100);
+    }
+
     @Test
     void aScalarSubqueryWithSeveralRowsMakesABadRowUntilItHasOne() throws SQLException {
         Random random = new Random(Seed.get());
