@@ -5,6 +5,7 @@ import io.millrace.sql.type.RelationName;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The relations that one caller sees, and the execution of the statements that change them. It enforces the caller's
@@ -15,6 +16,11 @@ public interface Backend extends AutoCloseable {
     /** Opens a backend for each session. Thread-safe. */
     interface Factory {
         Backend open(Caller caller);
+    }
+
+    /** Runs the binding and the start of a query, whose calls may share one read of the catalog. */
+    default <T> T startQuery(Supplier<T> start) {
+        return start.get();
     }
 
     Optional<Relation> find(RelationName name);

@@ -119,10 +119,11 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     private Result result(Statement statement) {
         return switch (statement) {
-            case Statement.Select select -> {
-                BoundQuery query = binder.query(select.query());
-                yield Result.rows(query.columns(), run(query.plan()));
-            }
+            case Statement.Select select ->
+                session.backend.startQuery(() -> {
+                    BoundQuery query = binder.query(select.query());
+                    return Result.rows(query.columns(), run(query.plan()));
+                });
             case Statement.Explain(Statement.Select select) -> {
                 Plan plan = binder.query(select.query()).plan();
                 List<String> lines =

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -28,6 +30,13 @@ public final class CatalogTopic implements AutoCloseable {
 
     public static final String NAME = "_sql_catalog";
     private static final int MAX_ENTRY_BYTES = 900_000;
+    private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final ScopedValue<SharedRead> SHARED = ScopedValue.newInstance();
+
+    private static final class SharedRead {
+        Catalog catalog;
+        long readAt;
+    }
 
     /** @param parsed the entries by their stored value, so that a change does not parse the others again */
     private record Snapshot(String topicId, long end, Catalog catalog, Map<Bytes, CatalogEntry> parsed) {}
@@ -49,8 +58,25 @@ public final class CatalogTopic implements AutoCloseable {
         this.writer = new FencedWriter(node, NAME);
     }
 
-    /** Returns the catalog with every change that any node has committed. */
+    /** Lets the steps of a short query share one read, which may be a request to another node. */
+    public <T> T sharingReads(Supplier<T> query) {
+        return ScopedValue.where(SHARED, new SharedRead()).call(query::get);
+    }
+
+    /** Returns the catalog with every change that any node has committed; see also {@link #sharingReads}. */
     public Catalog read() {
+        if (!SHARED.isBound()) {
+            return readLatest();
+        }
+        SharedRead shared = SHARED.get();
+        if (shared.catalog == null || System.nanoTime() - shared.readAt > SHARED_NANOS) {
+            shared.catalog = readLatest();
+            shared.readAt = System.nanoTime();
+        }
+        return shared.catalog;
+    }
+
+    private Catalog readLatest() {
         Optional<String> topicId = topics.id(NAME);
         if (topicId.isEmpty()) {
             return Catalog.EMPTY;
@@ -95,7 +121,7 @@ public final class CatalogTopic implements AutoCloseable {
         if (!topics.exists(NAME)) {
             topics.create(NAME, 1, Topics.METADATA);
         }
-        writer.write(new Cancellation(), () -> Exprs.map(decision.apply(read()), CatalogTopic::encode));
+        writer.write(new Cancellation(), () -> Exprs.map(decision.apply(readLatest()), CatalogTopic::encode));
     }
 
     private static FencedWriter.Write encode(Change change) {

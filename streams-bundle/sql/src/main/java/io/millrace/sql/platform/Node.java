@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 
 /** The services of this node. Thread-safe. */
 public final class Node implements AutoCloseable {
@@ -30,7 +32,13 @@ public final class Node implements AutoCloseable {
     static final String PRINCIPAL = "Platform:sql";
     private static final int TIMEOUT_MS = 30_000;
 
+    /** The reference has no bundle once the service is unregistered. */
+    private record Service(ServiceReference<?> reference, Object object) {}
+
     private final BundleContext context;
+    /** A search of the service registry takes longer than a read by key. */
+    private final Map<Class<?>, Service> services = new ConcurrentHashMap<>();
+
     private final ReentrantLock lock = new ReentrantLock();
     private Admin admin;
 
@@ -43,7 +51,18 @@ public final class Node implements AutoCloseable {
     }
 
     public <S> Optional<S> find(Class<S> type) {
-        return Optional.ofNullable(context.getServiceReference(type)).map(context::getService);
+        Service known = services.get(type);
+        if (known == null || known.reference.getBundle() == null) {
+            ServiceReference<S> reference = context.getServiceReference(type);
+            S service = reference == null ? null : context.getService(reference);
+            if (service == null) {
+                services.remove(type);
+                return Optional.empty();
+            }
+            known = new Service(reference, service);
+            services.put(type, known);
+        }
+        return Optional.of(type.cast(known.object));
     }
 
     public <S> S require(Class<S> type) {

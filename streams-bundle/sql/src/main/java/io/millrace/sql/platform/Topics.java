@@ -104,6 +104,10 @@ public record Topics(Node node) {
     /** Waits while the partition has no leader, as directly after its creation and during a failover. */
     public LogReader reader(String topic, int partition) {
         Supplier<LogReader> reader = () -> node.logs().reader(topic, partition).orElseThrow(() -> missing(topic));
+        LogReader first = reader.get();
+        if (isReadable(first)) {
+            return first;
+        }
         Node.eventually(() -> isReadable(reader.get()));
         return reader.get();
     }
