@@ -15,6 +15,7 @@ public abstract class InputPartition {
     private final int partition;
     private final Deque<Chunk> chunks = new ArrayDeque<>();
     private Iterator<Record> records;
+    private long startOffset;
     private long position;
     private BooleanSupplier caughtUp = () -> true;
     private LongSupplier end = () -> 0;
@@ -50,10 +51,16 @@ public abstract class InputPartition {
      * @param settled  whether the topic holds what its content at the job's start is: at once, unless the job itself writes it
      */
     public final void start(long offset, BooleanSupplier caughtUp, LongSupplier end, BooleanSupplier settled) {
+        this.startOffset = offset;
         this.position = offset;
         this.caughtUp = caughtUp;
         this.end = end;
         this.settled = settled;
+    }
+
+    /** Where this run began to read. */
+    public final long startOffset() {
+        return startOffset;
     }
 
     /** Offset of the first record not yet processed: what is committed. */

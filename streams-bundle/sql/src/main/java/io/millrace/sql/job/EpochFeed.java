@@ -1,14 +1,11 @@
 package io.millrace.sql.job;
 
 import io.millrace.sql.dataflow.Dataflow;
-import io.millrace.sql.dataflow.Operation;
 import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.epoch.Epochs;
 import io.millrace.sql.epoch.Snapshot;
 import io.millrace.sql.epoch.Ticks;
-import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.Topics;
 import io.millrace.streams.flow.UnrecoverableException;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The first stage of a transactional view: chooses the steps, and reads each input exactly to the end of each. */
 final class EpochFeed implements StepFeed {
@@ -31,7 +27,6 @@ final class EpochFeed implements StepFeed {
     private final List<String> ids;
 
     private final Set<String> topics;
-    private final Set<String> compacted;
     private final AtomicBoolean timelineChanged = new AtomicBoolean(true);
     private Snapshot previous = Snapshot.NONE;
     private Snapshot target;
@@ -49,11 +44,6 @@ final class EpochFeed implements StepFeed {
         this.inputs = inputs;
         this.ids = Exprs.map(inputs, input -> epochs.id(input.topic()));
         this.topics = Set.copyOf(dataflow.usesClock() ? Exprs.concat(ids, List.of(Ticks.ID)) : ids);
-        this.compacted = dataflow.reads()
-                .map(Operation.Read::format)
-                .filter(format -> format.own() && !format.isAppendOnly())
-                .map(TopicFormat::topic)
-                .collect(Collectors.toSet());
         this.target = saved.snapshot();
         this.open = saved.open();
         if (!target.equals(Snapshot.NONE) && !target.ends().keySet().equals(topics)) {
@@ -105,32 +95,17 @@ final class EpochFeed implements StepFeed {
         for (; index < inputs.size(); index++) {
             ViewInput input = inputs.get(index);
             if (input.position() < end(target, index)) {
-                if (step > 1) {
-                    requireTombstones(input, now);
-                }
                 return input.processNext() ? Outcome.PROGRESS : Outcome.WAITING;
             }
         }
         return complete(now);
     }
 
-    /** A view that has a row and misses its tombstone would keep it. A new view has no rows yet. */
-    private void requireTombstones(ViewInput input, long now) {
-        if (input.hasHead()
-                && now - input.head().timestamp() > Topics.TOMBSTONE_MILLIS
-                && input.followsGap()
-                && compacted.contains(input.topic())) {
-            throw new UnrecoverableException("it has lagged behind topic " + input.topic()
-                    + " for longer than that keeps tombstones; drop the view or sink and create it again");
-        }
-    }
-
     /** Compaction or a snapshot beyond the target may have replaced a record before it. The step then continues to a later epoch. */
     private Outcome complete(long now) {
         for (int i = 0; i < inputs.size(); i++) {
             ViewInput input = inputs.get(i);
-            boolean overtaken =
-                    compacted.contains(input.topic()) && end(target, i) > end(previous, i) && !input.isCaughtUp();
+            boolean overtaken = input.isCompacted() && end(target, i) > end(previous, i) && !input.isCaughtUp();
             if (overtaken && !input.hasHead()) {
                 return Outcome.WAITING;
             }

@@ -1,5 +1,6 @@
 package io.millrace.sql.job;
 
+import io.millrace.sql.dataflow.Operation;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.operator.Context;
 import io.millrace.sql.operator.Problems;
@@ -38,6 +39,7 @@ abstract class StageTask implements Task {
     long now;
 
     private final String changelog;
+    private final List<TombstoneWatch> watches = new ArrayList<>();
 
     StageTask(ViewJob job, int stageNumber, int partition, ToIntFunction<String> partitions, Output output, Host host) {
         this.job = job;
@@ -54,13 +56,34 @@ abstract class StageTask implements Task {
         }
     }
 
+    /** Called once the state is restored. */
+    final void watchTombstones() {
+        for (ViewInput input : inputs) {
+            if (job.dataflow()
+                    .reads()
+                    .map(Operation.Read::format)
+                    .anyMatch(
+                            format -> format.topic().equals(input.topic()) && format.own() && !format.isAppendOnly())) {
+                watches.add(new TombstoneWatch(input, state));
+                input.watchTombstones(watches.getLast());
+            }
+        }
+    }
+
+    final void tickInputs(long time) {
+        now = time;
+        inputs.forEach(input -> input.follow(time));
+        watches.forEach(watch -> watch.tick(time));
+    }
+
     /** A position also moves without a record, past transaction markers. */
     final boolean hasMoved() {
-        return inputs.stream().anyMatch(ViewInput::hasMoved);
+        return inputs.stream().anyMatch(ViewInput::hasMoved) || watches.stream().anyMatch(TombstoneWatch::isUnsaved);
     }
 
     /** The first input commits the counts. @param clock see {@link Problems#encode(long)} */
     final void flushInputs(long clock) {
+        watches.forEach(TombstoneWatch::flush);
         inputs.forEach(
                 input -> input.flush((input == inputs.getFirst() ? context.problems() : Problems.NONE).encode(clock)));
     }
@@ -120,7 +143,7 @@ abstract class StageTask implements Task {
 
     @Override
     public long stateEntries() {
-        return Math.max(0, state.size() - 1);
+        return Math.max(0, state.size() - 1 - watches.size());
     }
 
     @Override

@@ -82,6 +82,7 @@ final class TransactionalTask extends StageTask {
         announcedStep = step;
         context.restore(start.problems);
         stage.restoreClock();
+        watchTombstones();
         context.setWatermark(Watermarks.UNBOUNDED);
         if (stageNumber == 0) {
             inputs.forEach(input -> input.addSources(job, host, context, (id, _) -> stage.receiver(id)));
@@ -113,8 +114,7 @@ final class TransactionalTask extends StageTask {
 
     @Override
     public boolean tick(long time) {
-        now = time;
-        inputs.forEach(input -> input.follow(time));
+        tickInputs(time);
         if (ticks && feed instanceof EpochFeed first) {
             first.requestTick(time);
         }

@@ -40,7 +40,8 @@ final class ViewInput extends InputPartition {
     private Supplier<Optional<SourceTable>> tables = Optional::empty;
     private SourceTable table;
     private boolean held;
-    private boolean followsGap;
+    /** Null unless the topic is that of a table or view whose rows can change. */
+    private TombstoneWatch tombstones;
 
     private SchemaGuard.MismatchException mismatch;
     private long mismatchAt;
@@ -51,6 +52,10 @@ final class ViewInput extends InputPartition {
 
     ViewInput(String topic, int partition) {
         super(topic, partition);
+    }
+
+    void watchTombstones(TombstoneWatch watch) {
+        tombstones = watch;
     }
 
     void addReader(Consumer<Record> reader) {
@@ -135,6 +140,9 @@ final class ViewInput extends InputPartition {
         if (held || mismatch != null || !hasHead()) {
             return false;
         }
+        if (tombstones != null) {
+            tombstones.read(record.timestamp());
+        }
         try {
             processHead();
             processed++;
@@ -154,9 +162,8 @@ final class ViewInput extends InputPartition {
         return processed;
     }
 
-    /** Whether more than a commit marker lies between the head and the record before it. */
-    boolean followsGap() {
-        return followsGap;
+    boolean isCompacted() {
+        return tombstones != null;
     }
 
     boolean isDatabaseTable() {
@@ -178,7 +185,6 @@ final class ViewInput extends InputPartition {
 
     @Override
     protected long decode(Record next) {
-        followsGap = next.offset() > position() + 1;
         record = next;
         return 0;
     }

@@ -140,6 +140,7 @@ final class ViewTask extends StageTask {
     @Override
     public void begin(Map<TopicPartition, String> committed) {
         stage.restoreClock();
+        watchTombstones();
         saved = state.get(TASK_STATE);
         context.setWatermark(watermarks.current());
         if (saved != null) {
@@ -156,8 +157,7 @@ final class ViewTask extends StageTask {
 
     @Override
     public boolean tick(long time) {
-        now = time;
-        inputs.forEach(input -> input.follow(time));
+        tickInputs(time);
         stage.moveClock(time);
         if (job.idleAdvance()) {
             advanceIdleSources(time);

@@ -242,6 +242,14 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
         session.execute(sql).toList();
     }
 
+    /** Kills all tasks. */
+    void restart() {
+        for (Slot slot : slots) {
+            slot.task.close();
+            slot.start();
+        }
+    }
+
     /** Runs until no task has anything left to read or commit. */
     void settle(double killRate) {
         run(killRate, Integer.MAX_VALUE);

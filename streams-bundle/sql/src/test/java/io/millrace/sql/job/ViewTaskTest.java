@@ -9,7 +9,6 @@ import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.format.TopicFormat;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.source.TableLayout;
 import io.millrace.sql.state.Bags;
@@ -25,8 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -218,31 +215,6 @@ class ViewTaskTest {
         change("{'id':1,'n':2,'s':'__debezium_unavailable_value'}");
 
         assertThat(cluster.rows("v")).containsExactly("2|large");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aViewFailsAtAGapOnlyIfItsInputMayHaveLostTombstones(boolean expired) {
-        cluster.transactional = true;
-        List<Column> key = COLUMNS.subList(0, 1);
-        cluster.declare("kept", TopicFormat.own("kept", false, key, null), key, 1);
-        IntConsumer write = id -> cluster.append("kept", 0, Utils.utf8("k" + id), Utils.utf8("{\"id\":" + id + "}"));
-        write.accept(1);
-        cluster.endEpoch(List.of("kept"));
-        cluster.execute("CREATE MATERIALIZED VIEW v AS SELECT id FROM kept");
-        cluster.settle(0);
-        IntStream.of(2, 2, 2).forEach(write);
-        cluster.compact("kept");
-        cluster.endEpoch(List.of("kept"));
-        cluster.advanceClock(Topics.TOMBSTONE_MILLIS + (expired ? 1 : -1000));
-
-        if (expired) {
-            assertThatThrownBy(() -> cluster.settle(0)).hasMessageContaining("keeps tombstones");
-            assertThat(cluster.rows("v")).containsExactly("1");
-        } else {
-            cluster.settle(0);
-            assertThat(cluster.rows("v")).containsExactly("1", "2");
-        }
     }
 
     @Test
