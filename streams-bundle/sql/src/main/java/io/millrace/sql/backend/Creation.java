@@ -48,14 +48,19 @@ record Creation(Resources resources, Permissions permissions, Relations relation
         return UUID.randomUUID().toString().substring(0, 8);
     }
 
-    /** Returns false if the statement has nothing to do. */
-    private boolean isNeeded(RelationName name, boolean ifNotExists) {
+    /** Requires a name that the caller may give to an object. */
+    void requireName(RelationName name) {
         permissions.require(Permissions.Action.CREATE, Topics.checked(Topics.of(name)));
         if (name.schema().startsWith("pg_")
                 || name.schema().equals("information_schema")
                 || resources.topics.isReserved(Topics.of(name))) {
             throw SqlState.RESERVED_NAME.error("the name \"" + name + "\" is reserved");
         }
+    }
+
+    /** Returns false if the statement has nothing to do. */
+    private boolean isNeeded(RelationName name, boolean ifNotExists) {
+        requireName(name);
         if (ifNotExists
                 && resources
                         .catalog
@@ -73,6 +78,14 @@ record Creation(Resources resources, Permissions permissions, Relations relation
         return new Lifecycle.Parts(resources.catalog.read());
     }
 
+    /** For an object whose topics are named after it. */
+    private Lifecycle.Parts partsWithTopics(RelationName name) {
+        Lifecycle.Parts parts = parts();
+        parts.resource = parts.bound.freeResource(name);
+        permissions.require(Permissions.Action.CREATE, Topics.checked(parts.resource));
+        return parts;
+    }
+
     private void create(
             Lifecycle.Parts parts,
             String id,
@@ -83,6 +96,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
             List<RelationName> dependencies) {
         Map<String, String> topics = new TreeMap<>();
         parts.topics.forEach(topic -> topics.put(Topics.checked(topic.name()), ""));
+        boolean isNumbered = parts.resource != null && !parts.resource.equals(Topics.of(name));
         new Lifecycle(resources)
                 .create(
                         new CatalogEntry(
@@ -96,13 +110,17 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                                 topics,
                                 parts.job == null ? null : parts.job.dataflow(),
                                 parts.connector != null,
-                                Alterations.NONE),
+                                Alterations.NONE.withNames(null, isNumbered ? parts.resource : null)),
                         parts);
+        if (isNumbered) {
+            execution.notice("topics and ACLs use the name " + parts.resource + ", because a renamed object has kept "
+                    + Topics.of(name));
+        }
     }
 
     Result source(Command.CreateSource create) {
         if (isNeeded(create.name(), create.ifNotExists())) {
-            Lifecycle.Parts parts = parts();
+            Lifecycle.Parts parts = create.url() != null ? partsWithTopics(create.name()) : parts();
             SourceCreation source = new SourceCreation(resources, permissions, relations, execution);
             List<CatalogEntry.Member> members =
                     create.url() != null ? source.databaseSource(create, parts) : List.of(source.topicSource(create));
@@ -114,13 +132,13 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     Result table(Command.CreateTable create) {
         if (isNeeded(create.name(), create.ifNotExists())) {
             TableDefinition definition = create.definition();
-            String topic = Topics.of(create.name());
+            Lifecycle.Parts parts = partsWithTopics(create.name());
+            String topic = parts.resource;
             TopicFormat format = TopicFormat.own(
                     topic,
                     create.appendOnly(),
                     SourceCreation.columnsNamed(definition.columns(), definition.primaryKey()),
                     SourceCreation.watermark(definition, create.appendOnly()));
-            Lifecycle.Parts parts = parts();
             parts.topics.add(new Lifecycle.Topic(
                     topic,
                     1,
@@ -142,7 +160,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
 
     Result view(Command.CreateView create) {
         isNeeded(create.name(), false);
-        if (resources.topics.exists(create.name().toString())) {
+        if (resources.isTopic(create.name())) {
             throw SqlState.DUPLICATE_TABLE.error("relation \"" + create.name() + "\" already exists");
         }
         Relation relation =
@@ -174,10 +192,14 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     }
 
     Dataflow dataflow(Command.CreateMaterializedView create) {
+        return dataflow(create, Topics.of(create.name()));
+    }
+
+    private Dataflow dataflow(Command.CreateMaterializedView create, String topic) {
         int partitions = (int) Options.of(create.options(), JOB_OPTIONS).number("partitions", 0, 1, MAX_PARTITIONS);
         return plan(
                 create.plan(),
-                new DataflowPlanner.Target(Topics.of(create.name()), create.columns(), false, partitions),
+                new DataflowPlanner.Target(topic, create.columns(), false, partitions),
                 create.emitOnWindowClose());
     }
 
@@ -215,6 +237,7 @@ record Creation(Resources resources, Permissions permissions, Relations relation
     }
 
     ViewJob job(RelationName name, String id, Dataflow dataflow, Options options) {
+        prepareTime(dataflow);
         for (String topic : dataflow.isTransactional() ? dataflow.topics() : Set.<String>of()) {
             // The tables of earlier releases lack this setting.
             if (resources
@@ -252,8 +275,8 @@ record Creation(Resources resources, Permissions permissions, Relations relation
         } else if (isNeeded(create.name(), create.ifNotExists())) {
             Options options = Options.of(create.options(), JOB_OPTIONS);
             boolean waits = options.isOnByDefault("wait");
-            Lifecycle.Parts parts = parts();
-            Dataflow dataflow = dataflow(create);
+            Lifecycle.Parts parts = partsWithTopics(create.name());
+            Dataflow dataflow = dataflow(create, parts.resource);
             RowFormat output = dataflow.output();
             permissions.require(Permissions.Action.WRITE, output.topic());
             String id = newId();
@@ -262,7 +285,6 @@ record Creation(Resources resources, Permissions permissions, Relations relation
                     dataflow.partitions(),
                     options.topicConfig(output.isKeyed(), dataflow.isTransactional())));
             parts.job = job(create.name(), id, dataflow, options);
-            prepareTime(dataflow);
             create(
                     parts,
                     id,

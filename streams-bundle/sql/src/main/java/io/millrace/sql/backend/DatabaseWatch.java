@@ -10,7 +10,6 @@ import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.LocalRest;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.type.RelationName;
@@ -89,7 +88,7 @@ final class DatabaseWatch implements AutoCloseable {
                     && !captured.isEmpty()
                     && captured.keySet().stream()
                             .allMatch(topic -> tables.get(topic).phase() == SourceTable.Phase.CURRENT)) {
-                changes.putAll(server.selection(Topics.of(source.name()), captured));
+                changes.putAll(server.selection(source.resource(), captured));
             }
         }
         changes.entrySet()

@@ -47,6 +47,9 @@ record Lifecycle(Resources resources) {
         final Catalog bound;
 
         final List<Topic> topics = new ArrayList<>();
+        /** Its topic, or the prefix of its topics; null if they are not named after it. */
+        String resource;
+
         Runnable preparation = () -> {};
         ViewJob job;
         Map<String, String> connector;
@@ -167,17 +170,20 @@ record Lifecycle(Resources resources) {
                     .ifPresent(named::add);
         }
         List<CatalogEntry> all = catalog.withDependents(named, drop.cascade());
-        for (CatalogEntry entry : all) {
-            permissions.require(Permissions.Action.DELETE, entry.resource());
-            entry.members().stream()
-                    .map(Relations::resource)
-                    .filter(entry.topics()::containsKey)
-                    .forEach(topic -> permissions.require(Permissions.Action.DELETE, topic));
-            if (entry.hasConnector()) {
-                permissions.requireConnectors();
-            }
-        }
+        all.forEach(entry -> requireOwner(entry, permissions));
         return all;
+    }
+
+    /** Requires the rights to drop, rename or pause an object. */
+    static void requireOwner(CatalogEntry entry, Permissions permissions) {
+        permissions.require(Permissions.Action.DELETE, entry.resource());
+        entry.members().stream()
+                .map(Relations::resource)
+                .filter(entry.topics()::containsKey)
+                .forEach(topic -> permissions.require(Permissions.Action.DELETE, topic));
+        if (entry.hasConnector()) {
+            permissions.requireConnectors();
+        }
     }
 
     /** Can be repeated after any step. */

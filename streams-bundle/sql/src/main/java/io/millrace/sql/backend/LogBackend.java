@@ -207,7 +207,8 @@ final class LogBackend implements Backend {
 
             case Command.CreateMaterializedView create -> creation.materializedView(create);
             case Command.CreateSink create -> creation.sink(create);
-            case Command.Rename _, Command.Pause _ -> throw SqlException.unsupported("this ALTER statement");
+            case Command.Rename rename -> new RenameStatement(resources, permissions, creation, execution).run(rename);
+            case Command.Pause pause -> new Pausing(resources, permissions, execution).run(pause);
             case Command.Drop drop -> new Lifecycle(resources).drop(drop, permissions, execution);
             case Command.CreateIndex create -> new IndexStatements(resources, permissions, execution).create(create);
             case Command.DropIndex drop -> new IndexStatements(resources, permissions, execution).drop(drop);

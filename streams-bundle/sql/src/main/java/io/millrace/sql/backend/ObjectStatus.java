@@ -62,7 +62,7 @@ record ObjectStatus(
         if (problem.isEmpty() && resources.databases.isUnchecked(entry)) {
             problem = "its database cannot be checked; the node's log has the reason";
         }
-        if (entry.isPaused() && (entry.dataflow() != null || state.equals(PAUSED))) {
+        if (entry.isPaused() && entry.status() == CatalogEntry.Status.READY) {
             return new ObjectStatus(entry, PAUSED, lag, rows(resources, entry), "", "", paused(entry));
         }
         if (state.equals(RUNNING)

@@ -53,7 +53,7 @@ final class Relations {
         String topic = declared.map(Relations::resource).orElse(name.toString());
         // As in Kafka, the answer does not reveal whether the topic exists.
         permissions.require(Permissions.Action.DESCRIBE, topic);
-        if (declared.isPresent() || !resources.topics.exists(topic)) {
+        if (declared.isPresent() || !resources.isTopic(name)) {
             return declared;
         }
         permissions.require(Permissions.Action.READ, topic);

@@ -136,6 +136,11 @@ final class Resources implements Host, AutoCloseable {
         return new NodeEpochs(this);
     }
 
+    /** Whether a topic has this name as a relation. One that a renamed object has kept does not. */
+    boolean isTopic(RelationName name) {
+        return topics.exists(name.toString()) && !catalog.read().isKept(name.toString());
+    }
+
     /** Only for callers who may configure connectors, or for the settings of one. */
     String resolve(String text) {
         try {

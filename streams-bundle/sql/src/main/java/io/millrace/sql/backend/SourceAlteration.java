@@ -10,7 +10,6 @@ import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
 import io.millrace.sql.platform.Permissions;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.source.TableLayout;
@@ -29,7 +28,8 @@ record SourceAlteration(Resources resources, Permissions permissions, SourceCrea
 
     Result run(Statement.AlterSource alter) {
         permissions.requireConnectors();
-        permissions.require(Permissions.Action.DESCRIBE, Topics.of(alter.name()));
+        permissions.require(
+                Permissions.Action.DESCRIBE, resources.catalog.read().resource(alter.name()));
         CatalogEntry source = Listings.entry(resources.catalog.read(), ObjectKind.SOURCE, alter.name());
         if (!source.hasConnector()) {
             throw SqlState.WRONG_OBJECT_TYPE.error(source.describe() + " reads a topic, not a database");
@@ -83,7 +83,7 @@ record SourceAlteration(Resources resources, Permissions permissions, SourceCrea
         SourceTable table =
                 SourceTable.of(creation.select(server, Set.of(name.toString())).getFirst(), SourceTable.Phase.SNAPSHOT);
         Lifecycle.Topic topic = creation.tableTopic(
-                server.topic(Topics.of(source.name()), name),
+                server.topic(source.resource(), name),
                 resources.connectorConfig(source).path(SourceCompactor.HISTORY).asLong(-1));
         requireUnfollowed(source, table.layout(), null);
         update(source, (catalog, current) -> {
@@ -106,7 +106,7 @@ record SourceAlteration(Resources resources, Permissions permissions, SourceCrea
                         .with(
                                 Stream.concat(
                                                 current.members().stream(),
-                                                table.members(source.name().name(), topic.name()).stream())
+                                                table.members(current.name().name(), topic.name()).stream())
                                         .distinct()
                                         .toList(),
                                 null));

@@ -47,7 +47,7 @@ record SourceCreation(Resources resources, Permissions permissions, Relations re
                     "a source from a database takes neither a schema nor columns; its name is the schema of its"
                             + " tables");
         }
-        String prefix = Topics.of(create.name());
+        String prefix = parts.resource;
         long history = options.millis("history", resources.node.hasBoundedDefaults() ? "7 days" : "unlimited");
         List<CatalogEntry.Member> members = new ArrayList<>();
         Map<String, RelationName> captured = new LinkedHashMap<>();
@@ -140,8 +140,7 @@ record SourceCreation(Resources resources, Permissions permissions, Relations re
     CatalogEntry.Member topicSource(Command.CreateSource create) {
         Options options = Options.of(create.options(), "envelope");
         permissions.require(Permissions.Action.READ, create.topic());
-        if (!create.topic().equals(create.name().toString())
-                && resources.topics.exists(create.name().toString())) {
+        if (!create.topic().equals(create.name().toString()) && resources.isTopic(create.name())) {
             throw SqlState.DUPLICATE_TABLE.error("topic \"" + create.name() + "\" already exists");
         }
         ColumnInference sample = relations.sample(create.topic());

@@ -5,7 +5,6 @@ import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.platform.Node;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.RowEvent;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
@@ -156,7 +155,7 @@ final class SourceSession implements CaptureOwner.Session {
     public Map<String, String> settings(Set<String> topics) {
         Map<String, RelationName> tables = new LinkedHashMap<>(captured);
         tables.keySet().retainAll(topics);
-        Map<String, String> settings = new HashMap<>(server.selection(Topics.of(source.name()), tables));
+        Map<String, String> settings = new HashMap<>(server.selection(source.resource(), tables));
         settings.put(CaptureOwner.KEYLESS, String.join(",", keyless));
         return settings;
     }

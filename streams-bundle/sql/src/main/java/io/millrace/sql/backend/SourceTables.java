@@ -131,7 +131,7 @@ record SourceTables(Resources resources) {
                     if (index >= 0) {
                         members.addAll(
                                 index,
-                                table.members(source.name().name(), topic).stream()
+                                table.members(current.name().name(), topic).stream()
                                         .filter(member -> catalog
                                                 .owner(member.relation().name())
                                                 .stream()

@@ -6,6 +6,7 @@ import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.epoch.Timeline;
+import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.type.Column;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -38,6 +40,7 @@ final class Subscription implements Cursor {
     private final boolean followsEpochs;
 
     private final Cancellation cancellation;
+    private final Consumer<String> notices;
     private final TopicScan scan;
     private final Queue<Object[]> changes = new ArrayDeque<>();
 
@@ -49,6 +52,7 @@ final class Subscription implements Cursor {
     /** The partitions before this one have reached their ends. */
     private int index;
 
+    private boolean paused;
     private boolean inBatch;
     private boolean changed = true;
     private long checkedAt = System.nanoTime();
@@ -67,7 +71,9 @@ final class Subscription implements Cursor {
         }
         this.followsEpochs = transactional && command.relation().kind() != Relation.Kind.TABLE;
         this.cancellation = execution.cancellation();
+        this.notices = execution::notice;
         this.scan = scan;
+        this.paused = isPaused();
     }
 
     static List<Column> columns(Relation relation) {
@@ -194,7 +200,17 @@ final class Subscription implements Cursor {
             if (!resources.topics.id(topic).equals(topicId) || resources.topics.partitions(topic) != parts.size()) {
                 throw SqlState.UNDEFINED_TABLE.error("topic \"" + topic + "\" was deleted or has new partitions");
             }
+            if (paused != LogBackend.reporting(this::isPaused)) {
+                paused = !paused;
+                notices.accept(scan.target.name()
+                        + (paused ? " may be stale from here on; it or one of its inputs is paused" : " is resumed"));
+            }
         }
+    }
+
+    private boolean isPaused() {
+        Catalog catalog = resources.catalog.read();
+        return catalog.topicOwner(topic).flatMap(catalog::pausedInput).isPresent();
     }
 
     @Override

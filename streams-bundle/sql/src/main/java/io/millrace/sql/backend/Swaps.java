@@ -58,6 +58,9 @@ final class Swaps {
 
     private void build(CatalogEntry view, Replacement replacement) {
         Catalog catalog = resources.catalog.read();
+        if (!isUnchanged(catalog, view)) {
+            return;
+        }
         String job = replacement.version().jobName();
         List<CatalogEntry> switched;
         try {

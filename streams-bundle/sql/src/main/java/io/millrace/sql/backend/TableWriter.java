@@ -19,6 +19,7 @@ import io.millrace.sql.state.SortBytes;
 import io.millrace.sql.state.State;
 import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
@@ -73,6 +74,16 @@ final class TableWriter implements AutoCloseable {
 
     String topic() {
         return format.topic();
+    }
+
+    /** The table may have been renamed. */
+    private RelationName name() {
+        return resources
+                .catalog
+                .read()
+                .topicOwner(topic())
+                .map(CatalogEntry::name)
+                .orElse(table.name());
     }
 
     FencedWriter fence() {
@@ -157,7 +168,7 @@ final class TableWriter implements AutoCloseable {
 
     SqlException duplicate(byte[] key) {
         return SqlState.UNIQUE_VIOLATION.error(
-                "duplicate key value violates the primary key of \"" + table.name() + "\": " + new String(key, UTF_8));
+                "duplicate key value violates the primary key of \"" + name() + "\": " + new String(key, UTF_8));
     }
 
     /** @throws SqlException if the table cannot hold the row */
@@ -166,7 +177,7 @@ final class TableWriter implements AutoCloseable {
             Column column = table.columns().get(i);
             if (row[i] == null && (!column.nullable() || table.primaryKey().contains(column.name()))) {
                 throw SqlState.NOT_NULL_VIOLATION.error("null value in column \"" + column.name() + "\" of relation \""
-                        + table.name() + "\" violates not-null constraint");
+                        + name() + "\" violates not-null constraint");
             }
         }
         Bags.checked(RowCodec.encode(row));

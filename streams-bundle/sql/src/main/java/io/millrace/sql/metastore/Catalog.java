@@ -42,6 +42,22 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
         return entries.containsKey(name) ? entries.get(name).resource() : Topics.of(name);
     }
 
+    /** Returns the topic, or the prefix of the topics, for a new object. It is numbered if a renamed object has kept it. */
+    public String freeResource(RelationName name) {
+        String resource = Topics.of(name);
+        for (int number = 2; isKept(resource); number++) {
+            resource = Topics.of(name) + "-" + number;
+        }
+        return resource;
+    }
+
+    /** Whether an object of another name has this topic, or this prefix of topics. */
+    public boolean isKept(String resource) {
+        return entries.values().stream()
+                .anyMatch(entry -> entry.resource().equals(resource)
+                        && !Topics.of(entry.name()).equals(resource));
+    }
+
     /** Returns the object that writes the topic, and deletes it when it is dropped. */
     public Optional<CatalogEntry> topicOwner(String topic) {
         return entries.values().stream()
@@ -49,10 +65,13 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
                 .findFirst();
     }
 
-    /** Returns the present state of an object, unless it was dropped. */
+    /** Returns the present state of an object, unless it was dropped. It may have another name now. */
     public Optional<CatalogEntry> current(CatalogEntry entry) {
         return Optional.ofNullable(entries.get(entry.name()))
-                .filter(stored -> stored.id().equals(entry.id()));
+                .filter(stored -> stored.id().equals(entry.id()))
+                .or(() -> entries.values().stream()
+                        .filter(stored -> stored.id().equals(entry.id()))
+                        .findFirst());
     }
 
     public Catalog with(CatalogEntry entry) {
@@ -83,6 +102,7 @@ public record Catalog(Map<RelationName, CatalogEntry> entries) {
     /** Returns the present state of an object that no other statement is working on. */
     public CatalogEntry requireIdle(CatalogEntry entry) {
         CatalogEntry current = current(entry)
+                .filter(found -> found.name().equals(entry.name()))
                 .orElseThrow(() -> SqlState.SERIALIZATION_FAILURE.error(
                         entry.describe() + " was dropped or renamed during the statement"));
         requireReady(current);

@@ -93,6 +93,10 @@ public record CatalogEntry(
         return alterations.resource() != null ? alterations.resource() : Topics.of(name);
     }
 
+    public boolean hasNamedTopics() {
+        return kind == ObjectKind.TABLE || kind == ObjectKind.MATERIALIZED_VIEW || isDatabaseSource();
+    }
+
     public boolean isDatabaseSource() {
         return hasConnector && kind == ObjectKind.SOURCE;
     }

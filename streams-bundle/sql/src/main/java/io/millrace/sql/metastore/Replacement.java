@@ -114,6 +114,7 @@ public record Replacement(
                 .with(List.of(version.members().getFirst().narrowed(width(view))), version.dataflow())
                 .with(version.alterations()
                         .withNames(version.workerName(), view.alterations().resource())
+                        .withIndexes(view.alterations().indexes())
                         .with(in(Phase.SWITCHING)));
     }
 

@@ -110,6 +110,15 @@ public record LocalRest(Node node) {
                 .orElse(new Status("RUNNING", ""));
     }
 
+    /** A connector is reported as stopped before its tasks are. */
+    public boolean hasStopped(String connector) {
+        return get("connectors", connector, "status")
+                .filter(status ->
+                        status.path("connector").path("state").asText().equals("STOPPED")
+                                && status.path("tasks").isEmpty())
+                .isPresent();
+    }
+
     private Optional<JsonNode> call(String method, Object body, String... path) {
         byte[] bytes = body == null ? new byte[0] : StoredJson.write(body).getBytes(UTF_8);
         HttpAnswer[] answer = new HttpAnswer[1];

@@ -174,6 +174,14 @@ class SqlClusterIT {
         SqlConnection sql = nodes.getFirst().sql;
         sql.run("FLUSH");
         assertThat(sql.run("TABLE doubled")).containsExactly(Integer.toString(10 * nodes.size()));
+        assertThat(onAllNodes("ALTER MATERIALIZED VIEW doubled RENAME TO twice"))
+                .containsOnlyOnce("00000")
+                .isSubsetOf("00000", "42P01", "40001");
+        assertThat(onAllNodes("ALTER MATERIALIZED VIEW twice PAUSE")).containsOnly("00000");
+        sql.run("UPDATE counter SET n = 1");
+        assertThat(nodes.getLast().sql.notices("TABLE twice")).contains("paused");
+        nodes.getLast().sql.run("ALTER MATERIALIZED VIEW twice RESUME; FLUSH");
+        assertThat(sql.run("TABLE twice")).containsExactly("2");
         assertThat(onAllNodes("DROP TABLE counter CASCADE")).contains("00000").isSubsetOf("00000", "42P01");
         assertThat(sql.run("SHOW TOPICS")).noneMatch(topic -> topic.contains("counter") || topic.contains("doubled"));
     }
@@ -187,7 +195,7 @@ class SqlClusterIT {
                             nodes.get(i).sql.run(statement);
                             return "00000";
                         } catch (SQLException e) {
-                            return e.getSQLState().matches("42P0.|55000|23505") ? e.getSQLState() : e.toString();
+                            return e.getSQLState().matches("42P0.|55000|23505|40001") ? e.getSQLState() : e.toString();
                         }
                     })
                     .toList();

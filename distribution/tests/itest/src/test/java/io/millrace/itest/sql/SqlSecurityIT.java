@@ -74,6 +74,7 @@ class SqlSecurityIT {
                 checkPasswords(node, admin);
                 checkInternalTopics(node, admin);
                 checkCreator(node, admin, shop);
+                checkChanges(admin, ann);
                 checkRevocation(node, admin, ann);
             }
             try (Stream<Path> logs = Files.list(node.file("data/logs"))) {
@@ -116,6 +117,11 @@ class SqlSecurityIT {
                 "CREATE SINK mine FROM revenue INTO '" + shop.url("reports") + "'",
                 "CREATE SINK mine FROM revenue INTO TOPIC 'other'",
                 "CREATE SINK mine FROM salaries INTO TOPIC 'copy'",
+                "CREATE OR REPLACE MATERIALIZED VIEW revenue AS TABLE revenue",
+                "ALTER MATERIALIZED VIEW revenue RENAME TO mine",
+                "ALTER MATERIALIZED VIEW revenue PAUSE",
+                "ALTER SOURCE shop PAUSE",
+                "ALTER SINK report RESUME",
                 "DROP MATERIALIZED VIEW revenue CASCADE",
                 "DROP SINK report")) {
             ann.assertFails(statement, DENIED);
@@ -186,6 +192,22 @@ class SqlSecurityIT {
     private static boolean isDenied(SqlConnection admin, String kind, String start) throws SQLException {
         return admin.run("SHOW " + kind).stream()
                 .anyMatch(row -> row.startsWith(start) && row.contains("needs AlterConfigs"));
+    }
+
+    private static void checkChanges(SqlConnection admin, SqlConnection ann) throws SQLException {
+        String replace = "CREATE OR REPLACE MATERIALIZED VIEW mine AS SELECT ";
+        ann.run(replace + "count(*) AS n FROM revenue");
+        ann.assertFails(replace + "count(*) AS n FROM plain", DENIED);
+        ann.run(replace + "count(*) * 0 AS n FROM revenue");
+        ann.assertFails("ALTER MATERIALIZED VIEW mine RENAME TO other", DENIED);
+        ann.run("ALTER MATERIALIZED VIEW mine RENAME TO copy; ALTER MATERIALIZED VIEW copy PAUSE");
+        // ACLs stay with the rows, whatever their name.
+        admin.run("ALTER TABLE salaries RENAME TO mine");
+        assertThat(ann.run("TABLE copy")).containsExactly("0");
+        ann.assertFails("TABLE mine", DENIED);
+        ann.assertFails("DROP TABLE mine CASCADE", DENIED);
+        admin.run("ALTER TABLE mine RENAME TO salaries");
+        ann.run("DROP MATERIALIZED VIEW copy");
     }
 
     private static void checkRevocation(SecuredNode node, SqlConnection admin, SqlConnection ann) throws Exception {
