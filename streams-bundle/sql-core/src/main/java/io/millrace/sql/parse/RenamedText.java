@@ -111,8 +111,8 @@ public final class RenamedText {
         for (ParserRuleContext child = name; child.getParent() != null; child = child.getParent()) {
             if (child.getParent().getParent() instanceof FunctionTableContext table
                     && Tokens.builtInName(table.qualifiedName()).matches("tumble|hop|session")
-                    && table.expressions() != null
-                    && child.equals(table.expressions().expression(0))) {
+                    && table.arguments() != null
+                    && child.equals(table.arguments().argument(0))) {
                 return table;
             }
         }
