@@ -143,6 +143,9 @@ public sealed interface Statement {
 
     record DiscardAll() implements Control {}
 
+    /** Has nothing to do, because there is no LISTEN. Pools send it to reset a session. */
+    record Unlisten() implements Control {}
+
     record Prepare(String name, List<SqlType> types, Statement statement, String text) implements Control {}
 
     record Execute(String name, List<Expression> arguments) implements Control {}

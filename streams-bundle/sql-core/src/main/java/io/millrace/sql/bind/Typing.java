@@ -69,7 +69,8 @@ final class Typing {
             throw SqlState.CANNOT_COERCE.error("cannot cast type " + name(from) + " to " + name(type));
         }
         if (expr instanceof Literal(Parameters.Open parameter, SqlType _)) {
-            binding.parameters.infer(parameter, type);
+            // Only the catalog can look up the name in a regclass, so that happens when the statement runs.
+            binding.parameters.infer(parameter, type.isNamedOid() ? SqlType.TEXT : type);
             return Exprs.nullOf(type);
         }
         if (type.isNamedOid()) {

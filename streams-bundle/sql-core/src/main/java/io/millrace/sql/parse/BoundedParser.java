@@ -44,7 +44,6 @@ final class BoundedParser extends SqlParser {
             "refresh",
             "reindex",
             "revoke",
-            "unlisten",
             "vacuum");
     private static final Set<String> OTHER_CLAUSES = Set.of(
             "check",

@@ -21,6 +21,7 @@ import io.millrace.sql.grammar.SqlParser.SetTransactionContext;
 import io.millrace.sql.grammar.SqlParser.ShowSettingContext;
 import io.millrace.sql.grammar.SqlParser.StatementContext;
 import io.millrace.sql.grammar.SqlParser.TransactionModeContext;
+import io.millrace.sql.grammar.SqlParser.UnlistenContext;
 import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlException;
@@ -88,6 +89,7 @@ final class SessionStatementBuilder {
             case DeclareCursorContext c -> declare(c);
             case FetchCursorContext c -> fetch(c);
             case CloseCursorContext c -> new Statement.CloseCursor(Tokens.name(c.name()));
+            case UnlistenContext _ -> new Statement.Unlisten();
             case CopyContext c -> CopyBuilder.build(c);
             default -> throw new IllegalArgumentException("not a statement: " + context.getClass());
         };

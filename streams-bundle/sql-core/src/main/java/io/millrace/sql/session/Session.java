@@ -240,6 +240,7 @@ public final class Session implements AutoCloseable {
                 settings.resetAll();
                 yield Result.done("DISCARD ALL");
             }
+            case Statement.Unlisten _ -> Result.done("UNLISTEN");
             case Statement.Prepare prepare -> {
                 prepared.add(prepare.name(), prepare.statement(), prepare.text(), prepare.types());
                 yield Result.done("PREPARE");

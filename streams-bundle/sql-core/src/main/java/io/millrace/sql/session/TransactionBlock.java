@@ -4,6 +4,8 @@ import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.catalog.Backend;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.Index;
+import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.exec.MemoryPool;
 import io.millrace.sql.type.RelationName;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a session has done since BEGIN. The backend keeps the changed rows until the commit. Changes of the catalog take
- * effect at once, so a rollback drops what was created, and reports the others.
+ * effect at once, so a rollback drops what was created, restores dropped indexes, and reports the others.
  */
 final class TransactionBlock {
 
@@ -28,7 +30,9 @@ final class TransactionBlock {
 
     private sealed interface CatalogChange {}
 
-    private record Created(ObjectKind kind, RelationName name, String id) implements CatalogChange {}
+    /** @param id of the object {@code name}; the change is not undone on another object of that name */
+    private record Reversible(String description, RelationName name, String id, Command undo)
+            implements CatalogChange {}
 
     private record Irreversible(String description) implements CatalogChange {}
 
@@ -58,8 +62,17 @@ final class TransactionBlock {
     /** Runs a command that changes the catalog, and records how to undo it. */
     Result changeCatalog(Command command, StatementRun run) {
         memory.reserve(ENTRY_BYTES);
-        Created creation = creation(command);
-        boolean existed = creation != null && backend.objectId(creation.name()) != null;
+        return switch (command) {
+            case Command.CreateIndex create -> createIndex(create, run);
+            case Command.DropIndex drop -> dropIndexes(drop, run);
+            default -> changeObject(command, run);
+        };
+    }
+
+    private Result changeObject(Command command, StatementRun run) {
+        Command.Drop undo = opposite(command);
+        RelationName name = undo == null ? null : undo.names().getFirst();
+        boolean existed = name != null && backend.objectId(name) != null;
         boolean ownObjects = command instanceof Command.Drop drop
                 && !drop.cascade()
                 && drop.names().stream().allMatch(this::isOwnOrAbsent);
@@ -67,17 +80,18 @@ final class TransactionBlock {
         if (run.skipped || ownObjects) {
             return result;
         }
-        String id = creation == null || existed ? null : backend.objectId(creation.name());
+        String description = result.tag()
+                + switch (command) {
+                    case Command.Drop drop -> " " + drop.names().toString().replaceAll("^\\[|]$", "");
+                    case Command.AlterSource alter -> " " + alter.statement().name();
+                    case Command.Rename rename -> " " + rename.name();
+                    case Command.Pause pause -> " " + pause.name();
+                    default -> name == null ? "" : " " + name;
+                };
+        String id = name == null || existed ? null : backend.objectId(name);
         if (id != null) {
-            catalogChanges.add(new Created(creation.kind(), creation.name(), id));
+            catalogChanges.add(new Reversible(description, name, id, undo));
         } else {
-            String description = result.tag()
-                    + switch (command) {
-                        case Command.Drop drop -> " " + drop.names().toString().replaceAll("^\\[|]$", "");
-                        case Command.AlterSource alter ->
-                            " " + alter.statement().name();
-                        default -> creation == null ? "" : " " + creation.name();
-                    };
             catalogChanges.add(new Irreversible(description));
             session.warn(SqlState.WARNING, description + " takes effect at once and cannot be rolled back");
         }
@@ -85,22 +99,64 @@ final class TransactionBlock {
     }
 
     /** Returns null for a command that creates nothing that DROP could remove. */
-    private static Created creation(Command command) {
+    private static Command.Drop opposite(Command command) {
         return switch (command) {
-            case Command.CreateSource create -> new Created(ObjectKind.SOURCE, create.name(), null);
-            case Command.CreateTable create -> new Created(ObjectKind.TABLE, create.name(), null);
-            case Command.CreateView create -> new Created(ObjectKind.VIEW, create.name(), null);
-            case Command.CreateMaterializedView create ->
-                new Created(ObjectKind.MATERIALIZED_VIEW, create.name(), null);
-            case Command.CreateSink create -> new Created(ObjectKind.SINK, create.name(), null);
+            case Command.CreateSource create -> drop(ObjectKind.SOURCE, create.name());
+            case Command.CreateTable create -> drop(ObjectKind.TABLE, create.name());
+            case Command.CreateView create -> drop(ObjectKind.VIEW, create.name());
+            case Command.CreateMaterializedView create -> drop(ObjectKind.MATERIALIZED_VIEW, create.name());
+            case Command.CreateSink create -> drop(ObjectKind.SINK, create.name());
             default -> null;
         };
+    }
+
+    private static Command.Drop drop(ObjectKind kind, RelationName name) {
+        return new Command.Drop(kind, List.of(name), true, false);
     }
 
     private boolean isOwnOrAbsent(RelationName name) {
         String id = backend.objectId(name);
         return id == null
-                || catalogChanges.stream().anyMatch(change -> change instanceof Created own && own.id.equals(id));
+                || catalogChanges.stream()
+                        .anyMatch(change -> change instanceof Reversible own
+                                && own.undo instanceof Command.Drop
+                                && own.id.equals(id));
+    }
+
+    /** The backend may choose the name. The index also exists if the statement is cancelled while it is built. */
+    private Result createIndex(Command.CreateIndex create, StatementRun run) {
+        Relation relation = create.relation();
+        List<Index> before = backend.indexes(relation);
+        try {
+            return backend.execute(create, run);
+        } finally {
+            backend.indexes(relation).stream()
+                    .filter(index -> !before.contains(index) && index.keys().equals(create.keys()))
+                    .filter(index -> create.name() == null || create.name().equals(index.name()))
+                    .findFirst()
+                    .map(index -> nameOf(relation, index))
+                    .ifPresent(name -> addIndexChange(
+                            "CREATE INDEX " + name, relation, new Command.DropIndex(List.of(name), true)));
+        }
+    }
+
+    private Result dropIndexes(Command.DropIndex drop, StatementRun run) {
+        List<Command.CreateIndex> undos = backend.relations().stream()
+                .flatMap(relation -> backend.indexes(relation).stream()
+                        .filter(index -> drop.names().contains(nameOf(relation, index)))
+                        .map(index -> new Command.CreateIndex(index.name(), true, relation, index.keys())))
+                .toList();
+        Result result = backend.execute(drop, run);
+        undos.forEach(undo -> addIndexChange("DROP INDEX " + undo.name(), undo.relation(), undo));
+        return result;
+    }
+
+    private static RelationName nameOf(Relation relation, Index index) {
+        return new RelationName(relation.name().schema(), index.name());
+    }
+
+    private void addIndexChange(String description, Relation relation, Command undo) {
+        catalogChanges.add(new Reversible(description, relation.name(), backend.objectId(relation.name()), undo));
     }
 
     /** @param serial orders the savepoint among the session's cursors */
@@ -174,15 +230,15 @@ final class TransactionBlock {
         while (catalogChanges.size() > keep) {
             switch (catalogChanges.removeLast()) {
                 case Irreversible(String description) -> kept.addFirst(description);
-                case Created(ObjectKind kind, RelationName name, String id) -> {
+                case Reversible(String description, RelationName name, String id, Command undo) -> {
                     try {
                         // Another session may have replaced the object.
-                        if (id.equals(backend.objectId(name))) {
-                            backend.execute(new Command.Drop(kind, List.of(name), true, false), execution);
+                        if (id != null && id.equals(backend.objectId(name))) {
+                            backend.execute(undo, execution);
                         }
                     } catch (RuntimeException e) {
-                        kept.addFirst("CREATE " + kind.keywords() + " " + name + " ("
-                                + Errors.forClient(e, "").getMessage() + ")");
+                        kept.addFirst(
+                                description + " (" + Errors.forClient(e, "").getMessage() + ")");
                     }
                 }
             }

@@ -93,6 +93,7 @@ statement
         (DEFAULT | optionValue (',' optionValue)*)                                            # setSetting
     | (RESET (TIME ZONE | ALL | qualifiedName) | DISCARD ALL)                                 # reset
     | DEALLOCATE PREPARE? (ALL | name)                                                        # deallocate
+    | UNLISTEN ('*' | name)                                                                   # unlisten
     | (BEGIN (WORK | TRANSACTION)? | START TRANSACTION) transactionMode*                      # begin
     | (COMMIT | END) (WORK | TRANSACTION)?                                                    # commit
     | (ROLLBACK | ABORT) (WORK | TRANSACTION)? (TO SAVEPOINT? name)?                          # rollback
@@ -328,7 +329,7 @@ unreserved
     | SERIALIZABLE | SESSION | SET | SETS | SHOW | SINK | SINKS | SOURCE | SOURCES | START | SUBSCRIBE | SUBSTRING
     | SYSTEM_TIME | TABLES | TIES | TIME | TIMESTAMP | TOPIC | TOPICS | TRANSACTION | TRIM | TRUNCATE | UNBOUNDED
     | UNCOMMITTED | UNKNOWN | UPDATE | VALUES | VARYING | VIEW | VIEWS | WATERMARK | WITHIN | WITHOUT | WORK
-    | COPY | CURSOR | DECLARE | EXECUTE | HOLD | MOVE | RELEASE | SAVEPOINT
+    | COPY | CURSOR | DECLARE | EXECUTE | HOLD | MOVE | RELEASE | SAVEPOINT | UNLISTEN
     | WRITE | YEAR | ZONE | ADD | ALTER | REFRESH | PAUSE | RENAME | RESUME | CONCURRENTLY | CONFLICT | DO | INDEX | NOTHING
     ;
 
@@ -370,7 +371,7 @@ TIES : 'TIES';
 TABLESAMPLE : 'TABLESAMPLE'; THEN : 'THEN'; TIME : 'TIME'; TIMESTAMP : 'TIMESTAMP'; TO : 'TO'; TOPIC : 'TOPIC';
 TOPICS : 'TOPICS'; TRAILING : 'TRAILING'; TRANSACTION : 'TRANSACTION'; TRIM : 'TRIM'; TRUE : 'TRUE';
 TRUNCATE : 'TRUNCATE'; UNBOUNDED : 'UNBOUNDED'; UNCOMMITTED : 'UNCOMMITTED'; UNION : 'UNION'; UNIQUE : 'UNIQUE';
-UNKNOWN : 'UNKNOWN'; UPDATE : 'UPDATE'; USER : 'USER'; USING : 'USING'; VALUES : 'VALUES'; VARYING : 'VARYING';
+UNKNOWN : 'UNKNOWN'; UNLISTEN : 'UNLISTEN'; UPDATE : 'UPDATE'; USER : 'USER'; USING : 'USING'; VALUES : 'VALUES'; VARYING : 'VARYING';
 VIEW : 'VIEW'; VIEWS : 'VIEWS'; WATERMARK : 'WATERMARK'; WHEN : 'WHEN'; WHERE : 'WHERE'; WINDOW : 'WINDOW';
 WITH : 'WITH'; WITHIN : 'WITHIN'; WITHOUT : 'WITHOUT'; WORK : 'WORK'; WRITE : 'WRITE'; YEAR : 'YEAR'; ZONE : 'ZONE';
 
