@@ -13,6 +13,7 @@ import io.millrace.sql.parse.QualifiedText;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
@@ -130,7 +131,10 @@ public final class Binder {
                         key.expression().position());
             }
             if (!columns.contains(parts.getFirst())) {
-                throw SqlState.UNDEFINED_COLUMN.error("column \"" + parts.getFirst() + "\" does not exist", position);
+                throw SqlState.UNDEFINED_COLUMN.error(
+                        "column \"" + parts.getFirst() + "\" does not exist"
+                                + NearestName.hint(parts.getFirst(), columns),
+                        position);
             }
             return new Index.Key(parts.getFirst(), key.descending(), key.nullsFirst());
         }));

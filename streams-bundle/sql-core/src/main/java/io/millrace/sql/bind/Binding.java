@@ -10,6 +10,7 @@ import io.millrace.sql.plan.Expr.Literal;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.plan.Plans;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlException;
@@ -18,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -71,7 +73,7 @@ final class Binding {
                         : search(table))
                 .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(
                         "relation \"" + (table.schema() == null ? "" : table.schema() + ".") + table.name()
-                                + "\" does not exist",
+                                + "\" does not exist" + hint(table),
                         table.position()));
         if (relation.name().isSystem()) {
             requireOneTime("a system catalog");
@@ -79,6 +81,11 @@ final class Binding {
             dependencies.add(relation.name());
         }
         return relation;
+    }
+
+    private String hint(From.Table table) {
+        SearchPath path = table.schema() == null ? session.searchPath() : new SearchPath(List.of(table.schema()));
+        return NearestName.hint(table.name(), path.searched(), session.catalog().relations());
     }
 
     /** A name that the user may not describe is passed over, because its error does not mean that it exists. */

@@ -7,6 +7,7 @@ import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Expr.Call;
 import io.millrace.sql.plan.Expr.Literal;
 import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.SqlType.Kind;
@@ -19,6 +20,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Chooses among the overloads of a function or operator, by the steps in the chapter "Type Conversion" of PostgreSQL's manual. */
 final class FunctionResolver {
@@ -90,7 +92,7 @@ final class FunctionResolver {
             throw SqlState.UNDEFINED_FUNCTION.error(
                     operator
                             ? "operator does not exist: " + describe(name, types, true)
-                            : "function " + describe(name, types, false) + " does not exist");
+                            : "function " + describe(name, types, false) + " does not exist" + hint(name));
         }
         List<SqlType> known =
                 types.stream().filter(type -> !type.is(Kind.UNKNOWN)).distinct().toList();
@@ -113,6 +115,16 @@ final class FunctionResolver {
                     + describe(name, types, operator) + " is not unique; add a cast");
         }
         return candidates.getFirst();
+    }
+
+    /** Nothing is suggested if only the arguments are wrong. */
+    private static String hint(String name) {
+        return Routines.named(name).isEmpty()
+                ? NearestName.hint(
+                        name,
+                        Stream.concat(Routines.names().stream(), Stream.of("coalesce", "nullif"))
+                                .toList())
+                : "";
     }
 
     private static List<Routine> byUnknownArguments(List<Routine> candidates, List<SqlType> types) {

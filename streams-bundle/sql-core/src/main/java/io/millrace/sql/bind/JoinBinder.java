@@ -7,6 +7,7 @@ import io.millrace.sql.plan.Expr.Call;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.plan.Plans;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType.Kind;
@@ -131,8 +132,8 @@ final class JoinBinder {
     private static Expr take(List<Scope.Field> fields, String name, String side) {
         Scope.Field field = Scope.field(fields, name);
         if (field == null) {
-            throw SqlState.UNDEFINED_COLUMN.error(
-                    "column \"" + name + "\" specified in USING clause does not exist in " + side + " table");
+            throw SqlState.UNDEFINED_COLUMN.error("column \"" + name + "\" specified in USING clause does not exist in "
+                    + side + " table" + NearestName.hint(name, Exprs.map(fields, Scope.Field::name)));
         }
         fields.remove(field);
         return field.expr();

@@ -13,6 +13,7 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.Plan;
 import io.millrace.sql.plan.Plans;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -234,7 +235,8 @@ final class ModificationBinder {
                 .filter(candidate -> candidate.name().equals(column))
                 .findFirst()
                 .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.error(
-                        "column \"" + column + "\" of relation \"" + table.name() + "\" does not exist",
+                        "column \"" + column + "\" of relation \"" + table.name() + "\" does not exist"
+                                + NearestName.hint(column, Exprs.map(columns, Column::name)),
                         name.position()));
     }
 

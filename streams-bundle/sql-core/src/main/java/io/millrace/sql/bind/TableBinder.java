@@ -5,6 +5,7 @@ import io.millrace.sql.ast.Statement;
 import io.millrace.sql.catalog.TableDefinition;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -72,7 +73,8 @@ final class TableBinder {
                 .map(Column::type)
                 .findFirst();
         if (type.isEmpty() && !columns.isEmpty() && !name.startsWith("_")) {
-            throw SqlState.UNDEFINED_COLUMN.error("column \"" + name + "\" does not exist");
+            throw SqlState.UNDEFINED_COLUMN.error("column \"" + name + "\" does not exist"
+                    + NearestName.hint(name, Exprs.map(columns, Column::name)));
         }
         return type;
     }

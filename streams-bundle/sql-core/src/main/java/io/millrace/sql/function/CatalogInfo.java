@@ -1,6 +1,7 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.type.NamedOid;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlType.Kind;
 import java.util.List;
 
@@ -11,6 +12,8 @@ public interface CatalogInfo {
     NamedOid find(Kind kind, String name);
 
     NamedOid lookUp(Kind kind, long oid);
+
+    List<RelationName> relations();
 
     boolean hasSchema(String name);
 

@@ -12,6 +12,7 @@ import java.time.temporal.IsoFields;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,9 +63,6 @@ final class DateTimeTemplate {
 
     /** Returns null for an empty template. */
     String format(Interval interval) {
-        if (interval.months() < 0 || interval.days() < 0 || interval.micros() < 0) {
-            throw SqlException.unsupported("to_char of a negative interval");
-        }
         StringBuilder out = new StringBuilder();
         for (Item item : items) {
             out.append(item.pattern == null ? item.text : field(item, interval));
@@ -72,17 +70,33 @@ final class DateTimeTemplate {
         return items.isEmpty() ? null : out.toString();
     }
 
+    /** As in PostgreSQL, each field has its own sign, which counts toward the width only of days and fractions. */
     private static String field(Item item, Interval interval) {
+        long micros = interval.micros();
+        long hours = micros / DateTimes.HOUR;
+        long years = interval.months() / 12;
         return switch (item.pattern) {
-            case "YYYY" -> number(item, interval.months() / 12, 4);
-            case "YY" -> number(item, interval.months() / 12 % 100, 2);
-            case "MM" -> number(item, interval.months() % 12, 2);
-            case "DD" -> number(item, interval.days(), 2);
-            case "HH24" -> number(item, interval.micros() / DateTimes.HOUR, 2);
-            case "HH12", "HH", "MI", "SS", "MS", "US", "AM", "PM" ->
-                field(item, DateTimes.toDateTime(interval.micros() % DateTimes.DAY), 0);
+            case "YYYY" -> signed(item, years, years < 0 ? 5 : 4);
+            case "YY" -> signed(item, years % 100, years < 0 ? 3 : 2);
+            case "MM" -> twoDigits(item, interval.months() % 12);
+            case "DD" -> signed(item, interval.days(), 2);
+            case "HH24" -> twoDigits(item, hours);
+            case "HH12", "HH" -> signed(item, hours % 12 == 0 ? 12 : hours % 12, hours < 0 ? 3 : 2);
+            case "MI" -> twoDigits(item, micros / DateTimes.MINUTE % 60);
+            case "SS" -> twoDigits(item, micros / DateTimes.SECOND % 60);
+            case "MS" -> String.format(Locale.ROOT, "%03d", micros / 1000 % 1000);
+            case "US" -> String.format(Locale.ROOT, "%06d", micros % DateTimes.SECOND);
+            case "AM", "PM" -> word(item, hours % 24 < 12 ? "AM" : "PM", 0);
             default -> throw SqlException.unsupported("the template pattern " + item.text + " for an interval");
         };
+    }
+
+    private static String twoDigits(Item item, long value) {
+        return signed(item, value, value < 0 ? 3 : 2);
+    }
+
+    private static String signed(Item item, long value, int width) {
+        return value < 0 ? "-" + number(item, -value, width - 1) : number(item, value, width);
     }
 
     private static String field(Item item, LocalDateTime time, int offset) {

@@ -1,20 +1,19 @@
 package io.millrace.sql.parse;
 
 import io.millrace.sql.grammar.SqlParser;
-import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.DefaultErrorStrategy;
 import org.antlr.v4.runtime.InputMismatchException;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.RecognitionException;
 import org.antlr.v4.runtime.Token;
-import org.antlr.v4.runtime.TokenStream;
 import org.antlr.v4.runtime.atn.ParserATNSimulator;
 import org.antlr.v4.runtime.atn.PredictionContextCache;
 import org.antlr.v4.runtime.atn.PredictionMode;
@@ -28,36 +27,6 @@ final class BoundedParser extends SqlParser {
     private static final int MAX_RULE_DEPTH = 12 * MAX_NESTING;
 
     private static final int MAX_CACHED_STATES = 5_000;
-    private static final Set<String> OTHER_STATEMENTS = Set.of(
-            "alter",
-            "analyze",
-            "call",
-            "checkpoint",
-            "cluster",
-            "comment",
-            "do",
-            "grant",
-            "listen",
-            "lock",
-            "merge",
-            "notify",
-            "refresh",
-            "reindex",
-            "revoke",
-            "vacuum");
-    private static final Set<String> OTHER_CLAUSES = Set.of(
-            "check",
-            "exclude",
-            "foreign",
-            "index",
-            "overlaps",
-            "references",
-            "returning",
-            "tablesample",
-            "temp",
-            "temporary",
-            "ties",
-            "unique");
 
     /** What the parser has learned about the grammar's decisions. ANTLR's own cache only grows. */
     private record Cache(DFA[] decisions, PredictionContextCache contexts) {
@@ -75,7 +44,7 @@ final class BoundedParser extends SqlParser {
     private final Cache cache = SHARED.get();
     private int depth;
 
-    BoundedParser(TokenStream tokens) {
+    BoundedParser(CommonTokenStream tokens) {
         super(tokens);
         setInterpreter(new ParserATNSimulator(this, _ATN, cache.decisions, cache.contexts));
         getInterpreter().setPredictionMode(PredictionMode.SLL);
@@ -83,12 +52,8 @@ final class BoundedParser extends SqlParser {
         setErrorHandler(new DefaultErrorStrategy() {
             @Override
             public void reportError(org.antlr.v4.runtime.Parser parser, RecognitionException e) {
-                // Of all ALTER statements, the grammar has only ALTER SOURCE.
-                Token first = getTokenStream().get(0);
-                throw syntaxError(
-                        first.getType() == ALTER && e.getOffendingToken().getTokenIndex() == 1
-                                ? first
-                                : e.getOffendingToken());
+                tokens.fill();
+                throw syntaxError(tokens.getTokens(), e.getOffendingToken());
             }
 
             @Override
@@ -159,18 +124,18 @@ final class BoundedParser extends SqlParser {
         return SqlState.STATEMENT_TOO_COMPLEX.error("the statement is nested too deeply", Tokens.position(token));
     }
 
-    private static SqlException syntaxError(Token token) {
+    private static SqlException syntaxError(List<Token> tokens, Token token) {
         int position = Tokens.position(token);
+        Optional<String> feature = OtherSyntax.feature(tokens, token.getTokenIndex());
+        if (feature.isPresent()) {
+            return SqlException.unsupported(feature.get()).at(position);
+        }
         if (token.getType() == Token.EOF) {
             return SqlState.SYNTAX_ERROR.error("syntax error at end of input", position);
         }
         // A string may be a password.
         if (token.getType() == STRING || token.getType() == ESCAPE_STRING || token.getType() == DOLLAR_STRING) {
             return SqlState.SYNTAX_ERROR.error("syntax error at or near a string constant", position);
-        }
-        String word = Identifiers.lowerCase(token.getText());
-        if ((token.getTokenIndex() == 0 ? OTHER_STATEMENTS : OTHER_CLAUSES).contains(word)) {
-            return SqlException.unsupported(Identifiers.upperCase(word)).at(position);
         }
         return SqlState.SYNTAX_ERROR.error("syntax error at or near \"" + token.getText() + "\"", position);
     }

@@ -9,6 +9,8 @@ import io.millrace.sql.grammar.SqlParser.QualifiedNameContext;
 import io.millrace.sql.grammar.SqlParser.StringContext;
 import io.millrace.sql.grammar.SqlParser.TypeNameContext;
 import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.NearestName;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.SqlType.Kind;
@@ -26,6 +28,12 @@ final class Tokens {
 
     /** The longest name that a topic can have. */
     private static final int MAX_NAME_LENGTH = 249;
+
+    /** PostgreSQL has them. */
+    private static final Pattern OTHER_TYPES =
+            Pattern.compile("(small|big)?serial[248]?|character|bpchar|bit|varbit|money|xml"
+                    + "|timetz|time with time zone|inet|cidr|macaddr8?|tsvector|tsquery|(int4|int8|num|ts|tstz|date)(multi)?range"
+                    + "|point|line|lseg|box|path|polygon|circle|pg_lsn");
 
     private static final Pattern ESCAPE = Pattern.compile(
             "''|\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))", Pattern.DOTALL);
@@ -163,10 +171,14 @@ final class Tokens {
     private static SqlType baseType(String name, ParserRuleContext context) {
         // Without quotes, char means the blank-padded type.
         boolean padded = name.equals("char") && context.getStart().getType() == SqlLexer.CHAR;
+        if (padded || OTHER_TYPES.matcher(name).matches()) {
+            throw SqlException.unsupported("the type " + name).at(position(context));
+        }
         return SqlType.named(name)
-                .filter(type -> !padded && !type.is(Kind.UNKNOWN) && !type.is(Kind.RECORD))
+                .filter(type -> !type.is(Kind.UNKNOWN) && !type.is(Kind.RECORD))
                 .orElseThrow(() -> SqlState.UNDEFINED_OBJECT.error(
-                        "type \"" + name + "\" does not exist or is not supported", position(context)));
+                        "type \"" + name + "\" does not exist" + NearestName.hint(name, SqlType.names()),
+                        position(context)));
     }
 
     private static SqlType constrain(SqlType type, String name, TypeNameContext context) {

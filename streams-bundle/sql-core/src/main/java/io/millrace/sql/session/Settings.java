@@ -2,6 +2,7 @@ package io.millrace.sql.session;
 
 import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -108,7 +109,8 @@ public final class Settings {
     static String name(String name) {
         Setting setting = ALL.get(Identifiers.lowerCase(name));
         if (setting == null) {
-            throw SqlState.UNDEFINED_OBJECT.error("unrecognized configuration parameter \"" + name + "\"");
+            throw SqlState.UNDEFINED_OBJECT.error(
+                    "unrecognized configuration parameter \"" + name + "\"" + NearestName.hint(name, ALL.keySet()));
         }
         return setting.name;
     }

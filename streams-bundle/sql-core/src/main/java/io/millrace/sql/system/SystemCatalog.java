@@ -198,6 +198,11 @@ public final class SystemCatalog implements CatalogInfo {
     }
 
     @Override
+    public List<RelationName> relations() {
+        return tables.values().stream().map(table -> table.relation.name()).toList();
+    }
+
+    @Override
     public boolean hasSchema(String name) {
         return schemas.containsKey(name);
     }

@@ -1,6 +1,8 @@
 package io.millrace.sql.type;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 
 /** Finds what a mistyped name most likely meant. */
@@ -20,7 +22,26 @@ public final class NearestName {
                 least = Math.min(least, distance);
             }
         }
-        return nearest == null ? "" : "; did you mean \"" + nearest + "\"?";
+        return nearest == null ? "" : suggest(nearest);
+    }
+
+    /** Suggests a relation in one of the schemas that were searched, or one with the same name in any other. */
+    public static String hint(String typed, List<String> searched, Collection<RelationName> known) {
+        return known.stream()
+                .filter(name -> name.name().equals(typed) && !searched.contains(name.schema()))
+                .map(name -> name.schema() + "." + typed)
+                .min(Comparator.naturalOrder())
+                .map(NearestName::suggest)
+                .orElseGet(() -> hint(
+                        typed,
+                        known.stream()
+                                .filter(name -> searched.contains(name.schema()))
+                                .map(RelationName::name)
+                                .toList()));
+    }
+
+    private static String suggest(String name) {
+        return "; did you mean \"" + name + "\"?";
     }
 
     /** Counts insertions, deletions, replacements and swaps of neighbors. */

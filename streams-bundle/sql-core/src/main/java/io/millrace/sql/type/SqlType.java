@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A SQL type. NULL is Java's null, and {@link Kind} names the class of all other values. An array has one dimension,
@@ -174,6 +175,12 @@ public record SqlType(Kind kind, boolean array, int precision, int scale, List<S
                 .filter(kind -> kind.typeName().equals(canonical) || kind.sqlName.equals(canonical))
                 .findFirst()
                 .map(SqlType::of);
+    }
+
+    public static List<String> names() {
+        return Arrays.stream(Kind.values())
+                .flatMap(kind -> Stream.of(kind.typeName(), kind.sqlName))
+                .toList();
     }
 
     public SqlType arrayOf() {

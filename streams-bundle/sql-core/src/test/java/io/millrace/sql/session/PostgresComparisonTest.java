@@ -1,10 +1,12 @@
 package io.millrace.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.plan.Exprs;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -22,6 +24,7 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,6 +120,22 @@ class PostgresComparisonTest {
         verdicts.check("statements", 0.4);
         assertThat(verdicts.otherError).isEmpty();
         assertThat(verdicts.unsupported).isEmpty();
+    }
+
+    /** PostgreSQL parses a whole request before it divides by zero. */
+    @Test
+    void onlyWhatPostgresqlCannotParseIsASyntaxError() {
+        SoftAssertions softly = new SoftAssertions();
+        for (String line : RandomText.read("rejected.txt").lines().skip(1).toList()) {
+            String[] parts = line.split(" -- ");
+            boolean valid = ask("select 1 / 0; " + parts[0], false).equals(Verdicts.ERROR + "22012");
+            softly.assertThat(valid).as(line).isEqualTo(parts.length > 1);
+            Throwable thrown = catchThrowable(() -> session.parse(parts[0]));
+            softly.assertThat(thrown instanceof SqlException e ? e.state().code() + " " + e.getMessage() : "")
+                    .as(line)
+                    .startsWith(parts.length > 1 ? "0A000 " + parts[1] + " is not supported" : "42601");
+        }
+        softly.assertAll();
     }
 
     private void compareExpressions(int count) throws SQLException {

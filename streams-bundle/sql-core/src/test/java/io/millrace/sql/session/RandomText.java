@@ -64,9 +64,14 @@ public final class RandomText {
         String form = forms.get(random.nextInt(forms.size()));
         int below = REFERENCE.matcher(form).matches() && random.nextInt(8) > 0 ? depth : depth - 1;
         boolean marked = form.equals("<small>::int2")
+                || name.equals("small")
                 || (!compound && (compounds.containsKey(name) || form.startsWith("null::")));
-        return REFERENCE
-                .matcher(marked ? "«" + form + "»" : form)
-                .replaceAll(reference -> Matcher.quoteReplacement(expand(reference.group(1), below)));
+        String text = REFERENCE.matcher(form).replaceAll(reference -> {
+            String part = expand(reference.group(1), below);
+            boolean inString =
+                    form.chars().limit(reference.start()).filter(c -> c == '\'').count() % 2 == 1;
+            return Matcher.quoteReplacement(inString ? plain(part) : part);
+        });
+        return marked ? "«" + text + "»" : text;
     }
 }

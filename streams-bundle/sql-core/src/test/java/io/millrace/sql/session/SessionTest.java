@@ -14,6 +14,7 @@ import io.millrace.sql.type.Jsonb;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -87,10 +88,31 @@ class SessionTest {
     void anErrorHasThePositionOfItsCause() {
         assertThat(error("select 1; select '€', nothing").position()).isEqualTo(23);
         assertThat(error("select 1 from from").position()).isEqualTo(15);
-        assertThat(error("alter table t add c int")).hasMessage("ALTER is not supported");
+        assertThat(error("alter table t add c int")).hasMessage("ALTER TABLE ... ADD is not supported");
         assertThat(error("create materialized view v as select 1 a, random() b"))
                 .satisfies(e -> assertThat(e.position()).isEqualTo(43))
                 .hasMessageContaining("materialized view");
+    }
+
+    @Test
+    void anUnknownNameSuggestsTheNearest() {
+        lines("create table orders (id int primary key, \"userId\" int, amount int)");
+        Map.of(
+                        "table ordres", "orders",
+                        "table shop.orders", "public.orders",
+                        "table columns", "information_schema.columns",
+                        "select userId from orders", "userId",
+                        "select (select o.amuont) from orders o", "amount",
+                        "select ordes.id from orders", "orders",
+                        "update orders set amont = 1", "amount",
+                        "select colaesce(1, 2)", "coalesce",
+                        "select 1::interger", "integer",
+                        "set statment_timeout = 1", "statement_timeout")
+                .forEach(
+                        (sql, name) -> assertThat(error(sql)).hasMessageEndingWith("; did you mean \"" + name + "\"?"));
+        for (String sql : List.of("table payments", "select x from orders", "select lower(1)")) {
+            assertThat(error(sql)).hasMessageEndingWith("does not exist");
+        }
     }
 
     @Test

@@ -159,7 +159,7 @@ record Lifecycle(Resources resources) {
             notices.accept(kind.keywords().toLowerCase(Locale.ROOT) + " \"" + name + "\" does not exist, skipping");
             return Optional.empty();
         }
-        return Optional.of(Listings.entry(catalog, kind, name));
+        return Optional.of(Listings.entry(catalog, kind, name, permissions));
     }
 
     private static List<CatalogEntry> select(

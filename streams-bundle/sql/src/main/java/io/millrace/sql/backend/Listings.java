@@ -13,6 +13,7 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.Interval;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -57,10 +58,18 @@ record Listings(Resources resources, Permissions permissions) {
         };
     }
 
-    static CatalogEntry entry(Catalog catalog, ObjectKind kind, RelationName name) {
+    static CatalogEntry entry(Catalog catalog, ObjectKind kind, RelationName name, Permissions permissions) {
         String noun = kind.keywords().toLowerCase(Locale.ROOT);
         CatalogEntry entry = catalog.owner(name)
-                .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(noun + " \"" + name + "\" does not exist"));
+                .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(noun + " \"" + name + "\" does not exist"
+                        + NearestName.hint(
+                                name.name(),
+                                List.of(name.schema()),
+                                catalog.all().stream()
+                                        .filter(other -> other.kind() == kind
+                                                && permissions.allows(Permissions.Action.DESCRIBE, other.resource()))
+                                        .map(CatalogEntry::name)
+                                        .toList())));
         if (entry.kind() != kind || !entry.name().equals(name)) {
             throw SqlState.WRONG_OBJECT_TYPE.error("\"" + name + "\" is not a " + noun + "; it "
                     + (entry.name().equals(name) ? "is " : "belongs to ") + entry.describe());
@@ -202,7 +211,7 @@ record Listings(Resources resources, Permissions permissions) {
     private CatalogEntry described(ObjectKind kind, RelationName name) {
         Catalog catalog = resources.catalog.read();
         permissions.require(Permissions.Action.DESCRIBE, catalog.resource(name));
-        return entry(catalog, kind, name);
+        return entry(catalog, kind, name, permissions);
     }
 
     Result statement(ObjectKind kind, RelationName name) {

@@ -3,6 +3,7 @@ package io.millrace.sql.backend;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.Interval;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -24,7 +25,8 @@ record Options(Map<String, String> given) {
         for (String name : given.keySet()) {
             if (!List.of(known).contains(name)) {
                 throw SqlState.INVALID_PARAMETER_VALUE.error("unrecognized option \"" + name
-                        + "\"; this statement takes " + (known.length == 0 ? "none" : String.join(", ", known)));
+                        + "\"; this statement takes " + (known.length == 0 ? "none" : String.join(", ", known))
+                        + NearestName.hint(name, List.of(known)));
             }
         }
         return new Options(given);

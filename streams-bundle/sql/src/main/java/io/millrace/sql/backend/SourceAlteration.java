@@ -30,7 +30,7 @@ record SourceAlteration(Resources resources, Permissions permissions, SourceCrea
         permissions.requireConnectors();
         permissions.require(
                 Permissions.Action.DESCRIBE, resources.catalog.read().resource(alter.name()));
-        CatalogEntry source = Listings.entry(resources.catalog.read(), ObjectKind.SOURCE, alter.name());
+        CatalogEntry source = Listings.entry(resources.catalog.read(), ObjectKind.SOURCE, alter.name(), permissions);
         if (!source.hasConnector()) {
             throw SqlState.WRONG_OBJECT_TYPE.error(source.describe() + " reads a topic, not a database");
         }

@@ -33,7 +33,7 @@ record ViewReplacement(Resources resources, Permissions permissions, Creation cr
         permissions.require(Permissions.Action.DELETE, view.resource());
         permissions.require(Permissions.Action.CREATE, view.resource());
         permissions.require(Permissions.Action.WRITE, view.resource());
-        Listings.entry(bound, ObjectKind.MATERIALIZED_VIEW, create.name());
+        Listings.entry(bound, ObjectKind.MATERIALIZED_VIEW, create.name(), permissions);
         Catalog.requireReady(view);
         new Upgrade(resources).require("CREATE OR REPLACE MATERIALIZED VIEW");
         Options options = Options.of(create.options(), Creation.JOB_OPTIONS);

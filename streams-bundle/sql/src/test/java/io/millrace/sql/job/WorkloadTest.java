@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class WorkloadTest {
 
     private static final int PHASES = 3;
+
+    /** The clock of the views starts among the times of the rows. */
+    private static final Instant START = Instant.parse("2024-01-01T12:00:00Z");
 
     @TempDir
     static Path directory;
@@ -57,6 +62,7 @@ class WorkloadTest {
     @Test
     void mostEverydayQueriesRunAndAreAcceptedAsViews() throws SQLException {
         int queries = compare("shop", "queries.sql");
+        assertThat(queries).isEqualTo(200);
         System.out.printf(
                 "Of %d everyday queries, %d run and %d are accepted as views%n",
                 queries, queries - rejectedQueries.size(), queries - rejectedViews.size());
@@ -100,7 +106,10 @@ class WorkloadTest {
     }
 
     private static SimulatedCluster cluster(Random random) {
-        return new SimulatedCluster(random, new StateSpace(directory.resolve("state"), Long.MAX_VALUE));
+        SimulatedCluster cluster =
+                new SimulatedCluster(random, new StateSpace(directory.resolve("state"), Long.MAX_VALUE));
+        cluster.advanceClock(START.toEpochMilli() - cluster.now());
+        return cluster;
     }
 
     /** Returns the number of queries. */
@@ -121,11 +130,12 @@ class WorkloadTest {
             }
             for (int phase = 0; phase < PHASES; phase++) {
                 workload.change();
+                cluster.advanceClock(Duration.ofDays(17L << phase).toMillis());
                 cluster.settle(0.01);
                 for (Map.Entry<String, String> view : views.entrySet()) {
                     softly.assertThat(cluster.rows(view.getKey()))
                             .as("the view %s", view.getValue())
-                            .isEqualTo(expected(view.getValue()));
+                            .isEqualTo(expected(at(cluster.now(), view.getValue())));
                     softly.assertThat(cluster.problems(view.getKey()))
                             .as(view.getValue())
                             .isEqualTo(Problems.NONE);
@@ -144,6 +154,14 @@ class WorkloadTest {
         } catch (SqlException e) {
             rejectedQueries.add(e.getMessage() + ": " + query);
         }
+    }
+
+    /** PostgreSQL's clock cannot be set, so it gets the time as a constant. */
+    private static String at(long millis, String query) {
+        String now = "(timestamptz '" + Instant.ofEpochMilli(millis) + "')";
+        return query.replaceAll("\\bage\\((\\w+)\\)", "age(current_date, $1)")
+                .replace("now()", now)
+                .replace("current_date", now + "::date");
     }
 
     private static List<String> expected(String query) throws SQLException {
