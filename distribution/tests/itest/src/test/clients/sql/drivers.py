@@ -106,7 +106,6 @@ async def sqlalchemy_asyncpg():
     engine = create_async_engine("postgresql+asyncpg://")
     async with engine.connect() as connection:
         print((await connection.execute(sa.text(KINDS))).all())
-        await connection.run_sync(reflect)
     await engine.dispose()
 
 

@@ -25,6 +25,7 @@ record ObjectNames(SessionInfo session) {
 
     private String currentSchema() {
         return session.currentSchemas().stream()
+                .filter(schema -> !schema.equals(SearchPath.CATALOG))
                 .findFirst()
                 .orElseThrow(() -> SqlState.INVALID_SCHEMA_NAME.error("no schema has been selected to create in; write"
                         + " the name as schema.name, which also creates the schema"));

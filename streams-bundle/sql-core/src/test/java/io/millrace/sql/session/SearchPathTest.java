@@ -38,6 +38,13 @@ class SearchPathTest {
         assertThat(lines("drop table if exists t; reset search_path; table t")).containsExactly("1");
     }
 
+    /** PostgreSQL would try to create the table in pg_catalog, and fail. */
+    @Test
+    void createPassesOverTheSystemCatalog() {
+        assertThat(lines("set search_path = pg_catalog, public; create table u (n int); table public.u"))
+                .isEmpty();
+    }
+
     @Test
     void aStoredQueryNamesItsSchemas() {
         lines("set search_path = 'Shop'; create materialized view m as (with c as (table t) select '😀' e, t.n"

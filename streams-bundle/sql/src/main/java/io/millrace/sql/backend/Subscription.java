@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 final class Subscription implements Cursor {
 
     private static final long WAIT_MILLIS = 200;
+    private static final long POLLS_PER_SILENCE = 20;
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Resources resources;
@@ -56,6 +57,7 @@ final class Subscription implements Cursor {
     private boolean inBatch;
     private boolean changed = true;
     private long checkedAt = System.nanoTime();
+    private long receivedAt = checkedAt;
 
     Subscription(Resources resources, TopicScan scan, Command.Subscribe command, Execution execution) {
         this.resources = resources;
@@ -179,16 +181,21 @@ final class Subscription implements Cursor {
         }
     }
 
-    /** Only an idle subscription waits, for each partition in turn. */
+    /**
+     * A reader waits for one partition only, so the others are polled. That happens more rarely as the topic stays
+     * silent, or many idle subscriptions would keep the processors busy.
+     */
     private List<Long> awaitRecords() {
-        Duration wait =
-                Duration.ofMillis(Math.max(1, (parts.size() == 1 ? WAIT_MILLIS : WAIT_MILLIS / 4) / parts.size()));
+        long silence = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedAt);
+        Duration wait = Duration.ofMillis(
+                parts.size() == 1 ? WAIT_MILLIS : Math.clamp(silence / POLLS_PER_SILENCE, 1, WAIT_MILLIS));
         List<Long> next = new ArrayList<>(ends);
         for (TopicScan.Part part : parts) {
             if (part.reader().await(wait)) {
                 next.set(part.number(), part.reader().stableOffset());
-                wait = Duration.ZERO;
+                receivedAt = System.nanoTime();
             }
+            wait = Duration.ZERO;
         }
         return next;
     }
