@@ -10,11 +10,14 @@ import io.millrace.sql.type.SqlState;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -218,9 +221,18 @@ public record Topics(Node node) {
 
     /** As {@link #committed}, but waits for the markers of transactions. */
     public Map<TopicPartition, OffsetAndMetadata> stablyCommitted(String group) {
-        return Node.await(node.admin()
-                .listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().requireStable(true))
-                .partitionsToOffsetAndMetadata());
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(committed(group));
+        Set<TopicPartition> unstable = new HashSet<>(offsets.keySet());
+        // The admin client does not wait, but leaves out the partitions that are in a transaction.
+        Node.eventually(() -> {
+            Map<TopicPartition, OffsetAndMetadata> stable = Node.await(node.admin()
+                    .listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().requireStable(true))
+                    .partitionsToOffsetAndMetadata());
+            offsets.putAll(stable);
+            unstable.removeAll(stable.keySet());
+            return unstable.isEmpty();
+        });
+        return offsets;
     }
 
     /** Returns the first offset with at least this timestamp; empty if there is none. */

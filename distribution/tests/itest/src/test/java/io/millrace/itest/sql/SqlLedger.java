@@ -62,7 +62,8 @@ final class SqlLedger implements AutoCloseable {
                             try {
                                 reading.run(this);
                             } catch (SQLException e) {
-                                assertThat(closed || e.getSQLState().matches("(08|57|58|55).*"))
+                                // A snapshot expires (40001) if a restart takes more than a minute.
+                                assertThat(closed || e.getSQLState().matches("(08|57|58|55).*|40001"))
                                         .as("%s: %s", name, e)
                                         .isTrue();
                                 Pause.betweenStatusRequests();
