@@ -16,6 +16,7 @@ import io.millrace.sql.type.SearchPath;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -68,12 +69,17 @@ final class Binding {
     }
 
     Relation relation(From.Table table) {
+        return relation(table, List.of());
+    }
+
+    /** @param commonTables the names of the WITH queries in scope, of which the table may be a misspelling */
+    Relation relation(From.Table table, Collection<String> commonTables) {
         Relation relation = (table.schema() != null
                         ? catalog.find(new RelationName(table.schema(), table.name()), views.peek())
                         : search(table))
                 .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error(
                         "relation \"" + (table.schema() == null ? "" : table.schema() + ".") + table.name()
-                                + "\" does not exist" + hint(table),
+                                + "\" does not exist" + hint(table, commonTables),
                         table.position()));
         if (relation.name().isSystem()) {
             requireOneTime("a system catalog");
@@ -83,9 +89,13 @@ final class Binding {
         return relation;
     }
 
-    private String hint(From.Table table) {
+    private String hint(From.Table table, Collection<String> commonTables) {
         SearchPath path = table.schema() == null ? session.searchPath() : new SearchPath(List.of(table.schema()));
-        return NearestName.hint(table.name(), path.searched(), session.catalog().relations());
+        String common = NearestName.hint(table.name(), commonTables);
+        return !common.isEmpty()
+                ? common
+                : NearestName.hint(
+                        table.name(), path.searched(), session.catalog().relations());
     }
 
     /** A name that the user may not describe is passed over, because its error does not mean that it exists. */

@@ -76,7 +76,7 @@ final class FromBinder {
         if (common != null) {
             return query(common, table.name(), table.alias());
         }
-        Relation relation = binding.relation(table);
+        Relation relation = binding.relation(table, queries.commonTableNames());
         Plan plan = relation.kind() == Relation.Kind.VIEW
                 ? view(relation)
                 : new Plan.Scan(relation.name(), relation.columns());

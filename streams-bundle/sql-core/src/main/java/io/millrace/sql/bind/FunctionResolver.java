@@ -27,6 +27,10 @@ final class FunctionResolver {
 
     private static final char POLYMORPHIC = 'P';
 
+    /** These are bound by rules of their own, and are not routines. */
+    private static final List<String> SPECIAL = List.of(
+            "coalesce", "nullif", "row_to_json", "json_each", "jsonb_each", "json_each_text", "jsonb_each_text");
+
     /** An overload with its arguments converted, and followed by its context if it has one. */
     record Resolved(Routine routine, List<Expr> arguments, SqlType type) {
         Call call() {
@@ -122,7 +126,7 @@ final class FunctionResolver {
         return Routines.named(name).isEmpty()
                 ? NearestName.hint(
                         name,
-                        Stream.concat(Routines.names().stream(), Stream.of("coalesce", "nullif"))
+                        Stream.concat(Routines.names().stream(), SPECIAL.stream())
                                 .toList())
                 : "";
     }

@@ -115,6 +115,10 @@ final class QueryBinder {
         return table.query();
     }
 
+    Set<String> commonTableNames() {
+        return commonTables.keySet();
+    }
+
     private BoundQuery recursive(Query.CommonTable table) {
         Query query = table.query();
         if (!(query.body() instanceof Query.SetOperation union)

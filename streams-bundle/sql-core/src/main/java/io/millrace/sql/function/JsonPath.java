@@ -88,11 +88,13 @@ final class JsonPath {
                 : SqlException.unsupported("\"" + peek() + "\" at this place of a JSON path");
     }
 
-    private static Predicate predicate(Node node) {
+    private Predicate predicate(Node node) {
         if (node instanceof Predicate predicate) {
             return predicate;
         }
-        throw SqlState.SYNTAX_ERROR.error("syntax error in jsonpath input: expected a condition");
+        throw peek().matches("like_regex|[-+*/%].*")
+                ? unexpected()
+                : SqlState.SYNTAX_ERROR.error("syntax error in jsonpath input: expected a condition");
     }
 
     private Node disjunction() {

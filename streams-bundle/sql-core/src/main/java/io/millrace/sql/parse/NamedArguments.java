@@ -25,7 +25,7 @@ final class NamedArguments {
             case "make_timestamp", "make_timestamptz" ->
                 List.of("year", "month", "mday", "hour", "min", "sec", "timezone");
             case "jsonb_set" -> List.of("jsonb_in", "path", "replacement", "create_if_missing");
-            default -> function.startsWith("jsonb_path_") ? List.of("target", "path", "vars", "silent") : List.of();
+            default -> function.startsWith("jsonb_path_") ? List.of("target", "path", "vars") : List.of();
         };
     }
 

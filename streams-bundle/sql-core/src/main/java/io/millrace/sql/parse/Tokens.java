@@ -33,7 +33,7 @@ final class Tokens {
     private static final Pattern OTHER_TYPES =
             Pattern.compile("(small|big)?serial[248]?|character|bpchar|bit|varbit|money|xml"
                     + "|timetz|time with time zone|inet|cidr|macaddr8?|tsvector|tsquery|(int4|int8|num|ts|tstz|date)(multi)?range"
-                    + "|point|line|lseg|box|path|polygon|circle|pg_lsn");
+                    + "|point|line|lseg|box|path|polygon|circle|pg_lsn|jsonpath");
 
     private static final Pattern ESCAPE = Pattern.compile(
             "''|\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))", Pattern.DOTALL);

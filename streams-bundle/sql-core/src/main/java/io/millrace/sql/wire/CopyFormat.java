@@ -3,6 +3,7 @@ package io.millrace.sql.wire;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.NearestName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
@@ -41,7 +42,10 @@ final class CopyFormat {
         this.columns = columns;
         options = new HashMap<>(given);
         for (String name : options.keySet()) {
-            check(KNOWN.contains(name), SqlState.SYNTAX_ERROR, "option \"" + name + "\" not recognized for COPY TO");
+            check(
+                    KNOWN.contains(name),
+                    SqlState.SYNTAX_ERROR,
+                    "option \"" + name + "\" not recognized for COPY TO" + NearestName.hint(name, KNOWN));
         }
         String format = text("format", "text");
         check(

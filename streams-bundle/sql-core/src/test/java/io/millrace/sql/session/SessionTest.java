@@ -103,7 +103,7 @@ class SessionTest {
                         "table columns", "information_schema.columns",
                         "select userId from orders", "userId",
                         "select (select o.amuont) from orders o", "amount",
-                        "select ordes.id from orders", "orders",
+                        "with recent as (select 1) table recnet", "recent",
                         "update orders set amont = 1", "amount",
                         "select colaesce(1, 2)", "coalesce",
                         "select 1::interger", "integer",

@@ -123,8 +123,8 @@ class SqlLanguageIT {
                         .hasMessageNotContaining("salary2");
             }
             assertThatThrownBy(() -> admin.run("DROP TABLE slaes")).hasMessageContaining("mean \"sales\"?");
-            assertThatThrownBy(() -> admin.run("CREATE TABLE t (id int) WITH (partition = 2)"))
-                    .hasMessageContaining("mean \"partitions\"?");
+            assertThatThrownBy(() -> admin.run("CREATE TABLE t (id int) WITH (retension_ms = 2)"))
+                    .hasMessageContaining("mean \"retention_ms\"?");
         }
     }
 }
