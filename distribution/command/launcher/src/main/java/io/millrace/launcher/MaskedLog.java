@@ -8,6 +8,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.EncoderBase;
 import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
@@ -21,6 +22,9 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
 
     /** The connect runtime's service: a {@code UnaryOperator<String>}. */
     private static final String MASK = "(millrace.log.mask=true)";
+
+    /** One that more text follows. */
+    private static final Pattern LINE_BREAK = Pattern.compile("[\\r\\n](?=[^\\r\\n])");
 
     private final Encoder<ILoggingEvent> encoder;
     private final UnaryOperator<String> mask;
@@ -67,6 +71,11 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
         byte[] bytes = encoder.encode(event);
         String line = new String(bytes, StandardCharsets.UTF_8);
         String masked = mask.apply(line);
+        if (LINE_BREAK.matcher(String.valueOf(event.getFormattedMessage())).find()) {
+            // A name with a line break could forge an entry. The mask comes first, because a secret may have several
+            // lines.
+            masked = LINE_BREAK.matcher(masked).replaceAll("$0  ");
+        }
         return masked.equals(line) ? bytes : masked.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -8,6 +8,7 @@ import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Suite;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -34,6 +35,7 @@ class SqlSourceIT {
 
     private static final String PG_CLASS = "1259";
 
+    private Path log;
     private SqlShop shop;
     private Millrace node;
     private SqlConnection sql;
@@ -41,6 +43,7 @@ class SqlSourceIT {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         int port = Millrace.freePort();
+        log = directory.resolve("data/logs/millrace.log");
         shop = new SqlShop(directory);
         node = Millrace.startWith(
                 Map.of("SHOP_URL", shop.url("shop"), "REPORTS_PASSWORD", SqlShop.PASSWORD),
@@ -250,7 +253,6 @@ class SqlSourceIT {
                     "SELECT DISTINCT w.relation FROM pg_locks w JOIN pg_locks h USING (pid)"
                             + " WHERE NOT w.granted AND h.relation = " + PG_CLASS,
                     List.of(table));
-            shop.source.run(waiting);
             Future<?> vacuum = threads.submit(() -> maintenance.run("VACUUM FULL pg_class"));
             shop.source.await(waiting + " AND mode = 'AccessExclusiveLock'", List.of(PG_CLASS));
             gate.run("COMMIT");
@@ -269,6 +271,10 @@ class SqlSourceIT {
         sql.run("ALTER SOURCE db ADD TABLE \"padded \"");
         sql.run("CREATE SINK \"<b>\" FROM db.\"padded \" INTO '" + shop.url("reports") + "'");
         shop.reports.await("TABLE \"padded \"", List.of("1|" + text));
+
+        shop.source.run("CREATE TABLE \"two\nlines\" (id int PRIMARY KEY)");
+        sql.run("ALTER SOURCE db ADD TABLE \"two\nlines\"");
+        assertThat(Files.readString(log)).contains("two\n  lines").doesNotContain("\nlines");
     }
 
     @Test
