@@ -64,7 +64,7 @@ public final class RandomText {
         String form = forms.get(random.nextInt(forms.size()));
         int below = REFERENCE.matcher(form).matches() && random.nextInt(8) > 0 ? depth : depth - 1;
         boolean marked = form.equals("<small>::int2")
-                || name.equals("small")
+                || name.matches("small|document")
                 || (!compound && (compounds.containsKey(name) || form.startsWith("null::")));
         String text = REFERENCE.matcher(form).replaceAll(reference -> {
             String part = expand(reference.group(1), below);
