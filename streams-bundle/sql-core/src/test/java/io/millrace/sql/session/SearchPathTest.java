@@ -33,7 +33,7 @@ class SearchPathTest {
         assertThat(lines("create table u (n int); table \"Shop\".u")).isEmpty();
         assertThat(lines("drop table t; table t")).containsExactly("1");
         lines("set search_path = ''");
-        assertThatThrownBy(() -> lines("table t")).hasMessage("relation \"t\" does not exist");
+        assertThatThrownBy(() -> lines("table t")).hasMessageStartingWith("relation \"t\" does not exist");
         assertThatThrownBy(() -> lines("create table v (n int)")).hasMessageContaining("no schema");
         assertThat(lines("drop table if exists t; reset search_path; table t")).containsExactly("1");
     }

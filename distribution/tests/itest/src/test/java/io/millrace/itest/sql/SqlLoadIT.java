@@ -81,15 +81,21 @@ class SqlLoadIT {
     @Test
     void aProducerLosesNothingBesideIdleSubscriptionsAndQueriesThatExceedTheHeap() throws Exception {
         createTopics();
-        List<Future<String>> subscriptions =
-                startAll(SUBSCRIPTIONS, () -> outcome("SUBSCRIBE events WITH (snapshot = false)"));
+        operator.run("CREATE SOURCE feed (i int) FROM TOPIC 'events'");
+        List<Future<String>> subscriptions = new ArrayList<>();
+        while (subscriptions.size() < SUBSCRIPTIONS) {
+            SqlConnection session = connect();
+            session.run("BEGIN; DECLARE c CURSOR FOR SUBSCRIBE feed; MOVE " + RECORDS + " c");
+            subscriptions.add(clients.submit(() -> outcome(session, "FETCH c")));
+        }
         operator.await("SELECT count(*)" + OTHERS, List.of(Integer.toString(SUBSCRIPTIONS)));
         processorsUsed();
         System.out.printf("%d idle subscriptions use %.2f processors%n", SUBSCRIPTIONS, processorsUsed());
         try (IdempotentWriter writer = new IdempotentWriter("w", node.bootstrap(), "payments", 1, Map.of())) {
             long began = System.nanoTime();
             Map<String, List<Future<String>>> queries = new TreeMap<>();
-            QUERIES.keySet().forEach(query -> queries.put(query, startAll(CLIENTS_PER_QUERY, () -> outcome(query))));
+            QUERIES.keySet()
+                    .forEach(query -> queries.put(query, startAll(CLIENTS_PER_QUERY, () -> outcome(connect(), query))));
             for (String query : queries.keySet()) {
                 List<String> outcomes = results(queries.get(query));
                 System.out.println(query + ": " + outcomes);
@@ -106,7 +112,7 @@ class SqlLoadIT {
         }
         operator.run("SELECT pg_cancel_backend(pid)" + OTHERS);
         assertThat(results(subscriptions)).containsOnly(CANCELLED);
-        assertThat(outcome("SELECT count(*) FROM events a JOIN events b USING (i, p)"))
+        assertThat(outcome(connect(), "SELECT count(*) FROM events a JOIN events b USING (i, p)"))
                 .isEqualTo(Integer.toString(RECORDS));
         assertThat(node.output()).doesNotContain("OutOfMemoryError", "no virtual thread was scheduled");
     }
@@ -114,7 +120,7 @@ class SqlLoadIT {
     @Test
     void longStatementsStayWithinTheirShareOfTheProcessors() throws Exception {
         List<Future<String>> queries =
-                startAll(8, () -> outcome("SELECT count(*) FROM generate_series(1, 9000000000000)"));
+                startAll(8, () -> outcome(connect(), "SELECT count(*) FROM generate_series(1, 9000000000000)"));
         operator.await("SELECT count(*)" + OTHERS, List.of("8"));
         // The compiler is busy at first.
         node.await("the use of one processor", SqlConnection.LIMIT, () -> processorsUsed() < 1.3);
@@ -150,10 +156,15 @@ class SqlLoadIT {
         return results;
     }
 
-    /** Runs a query in a new session, and returns its only value or its SQLSTATE. */
-    private String outcome(String query) {
-        try (SqlConnection session = SqlConnection.to(port, "millrace?user=test&connectTimeout=0")) {
-            session.jdbc().setNetworkTimeout(Runnable::run, 0);
+    private SqlConnection connect() throws SQLException {
+        SqlConnection session = SqlConnection.to(port, "millrace?user=test");
+        session.jdbc().setNetworkTimeout(Runnable::run, (int) (5 * SqlConnection.LIMIT.toMillis()));
+        return session;
+    }
+
+    /** Returns the only value of a query, or its SQLSTATE, and closes the session. */
+    private static String outcome(SqlConnection session, String query) {
+        try (session) {
             return session.run(query).getFirst();
         } catch (SQLException e) {
             return e.getSQLState();
