@@ -65,6 +65,11 @@ final class LogBackend implements Backend {
     }
 
     @Override
+    public <T> T startQuery(Supplier<T> start) {
+        return resources.catalog.sharingReads(start);
+    }
+
+    @Override
     public Optional<Relation> find(RelationName name) {
         return reporting(() -> relations.find(name).map(CatalogEntry.Member::relation));
     }

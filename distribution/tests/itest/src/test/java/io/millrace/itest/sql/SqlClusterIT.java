@@ -98,9 +98,13 @@ class SqlClusterIT {
         Node first = nodes.getFirst();
         Node last = nodes.getLast();
         race();
+        try (SqlConnection reader = SqlConnection.to(first.process, first.sqlPort)) {
+            SqlTransfers.run(reader, List.of(first.sql, last.sql), 3);
+        }
         try (SqlShop shop = new SqlShop(directory);
                 ExecutorService background = Executors.newVirtualThreadPerTaskExecutor()) {
             shop.createPipeline(last.sql);
+            first.sql.run("CREATE INDEX ON shop.orders (customer)");
             ledger = new SqlLedger(shop, last.sql, last.sqlPort, 3);
             last.sql.run("CREATE MATERIALIZED VIEW top WITH (partitions = 6) AS " + SqlShop.TOP);
             SqlViews views = new SqlViews(shop.reports, "CREATE TABLE .*|.*partitions = [23].*");
@@ -142,6 +146,11 @@ class SqlClusterIT {
     private static void assertExact(SqlShop shop, SqlViews views, SqlConnection sql) throws SQLException {
         shop.assertRevenueIsExact(sql);
         assertThat(sql.run("TABLE top")).isEqualTo(shop.source.run(SqlShop.TOP));
+        for (String condition : List.of("id < 50", "customer = 3")) {
+            String query = "SELECT id, customer FROM shop.orders WHERE " + condition;
+            assertThat(sql.run(query)).isEqualTo(shop.source.run(query.replace("shop.", "")));
+            assertThat(sql.run("EXPLAIN " + query)).anyMatch(line -> line.contains(" by index "));
+        }
         views.assertExact(sql);
     }
 

@@ -67,6 +67,10 @@ class SqlSecurityIT {
                         "INSERT INTO salaries VALUES (0); CREATE MATERIALIZED VIEW shares AS SELECT 1 / id FROM salaries");
                 assertThat(admin.run("TABLE information_schema.bad_rows")).hasSize(1);
                 assertThat(ann.run("TABLE information_schema.bad_rows")).isEmpty();
+                admin.run("CREATE INDEX by_total ON revenue (total)");
+                assertThat(admin.run("SELECT id FROM salaries WHERE id = 0")).containsExactly("0");
+                String richest = "SELECT max(total) FROM revenue WHERE total > 0";
+                assertThat(ann.run(richest)).isEqualTo(admin.run(richest));
                 checkDenials(ann, shop);
                 assertThat(node.send("ann", "POST", "/sql", "{\"sql\": \"TABLE salaries\"}")
                                 .body())
@@ -98,6 +102,10 @@ class SqlSecurityIT {
                 "CREATE SOURCE mine FROM '${env:PATH}'",
                 "TABLE \"connect-configs\"",
                 "SELECT (SELECT max(id) FROM salaries) FROM revenue",
+                "SELECT * FROM salaries WHERE id = 0",
+                "CREATE INDEX ON salaries (id DESC)",
+                "CREATE INDEX ON revenue (total)",
+                "DROP INDEX by_total",
                 "SUBSCRIBE shop.orders",
                 "DESCRIBE salaries",
                 "EXPLAIN TABLE salaries",
