@@ -94,7 +94,9 @@ final class SourceCompactor implements Runnable {
     private void deleteBefore(TopicPartition partition, long start) {
         long first = resources.topics.reader(partition.topic(), 0).startOffset();
         long unread = start;
-        for (CatalogEntry entry : resources.catalog.read().all()) {
+        for (CatalogEntry entry : resources.catalog.read().all().stream()
+                .flatMap(CatalogEntry::versions)
+                .toList()) {
             if (unread > first
                     && entry.dataflow() != null
                     && entry.dataflow().topics().contains(partition.topic())) {
