@@ -78,7 +78,7 @@ class SqlSecurityIT {
                 checkPasswords(node, admin);
                 checkInternalTopics(node, admin);
                 checkCreator(node, admin, shop);
-                checkChanges(admin, ann);
+                checkChanges(node, admin, ann);
                 checkRevocation(node, admin, ann);
             }
             try (Stream<Path> logs = Files.list(node.file("data/logs"))) {
@@ -202,7 +202,14 @@ class SqlSecurityIT {
                 .anyMatch(row -> row.startsWith(start) && row.contains("needs AlterConfigs"));
     }
 
-    private static void checkChanges(SqlConnection admin, SqlConnection ann) throws SQLException {
+    private static void checkChanges(SecuredNode node, SqlConnection admin, SqlConnection ann) throws Exception {
+        try (Admin acls = node.admin()) {
+            acls.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "mine", PatternType.LITERAL),
+                            new AccessControlEntry("User:ann", "*", AclOperation.DELETE, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+        }
         String replace = "CREATE OR REPLACE MATERIALIZED VIEW mine AS SELECT ";
         ann.run(replace + "count(*) AS n FROM revenue");
         ann.assertFails(replace + "count(*) AS n FROM plain", DENIED);
