@@ -10,6 +10,7 @@ import io.millrace.sql.state.State;
 import io.millrace.sql.state.StateSpace;
 import io.millrace.sql.type.Values;
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,10 +24,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag(Suite.SEEDED)
 class VersionedRowsTest {
 
     private static final int PARTITIONS = 3;
