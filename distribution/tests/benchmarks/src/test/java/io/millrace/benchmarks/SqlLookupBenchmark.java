@@ -22,7 +22,7 @@ class SqlLookupBenchmark {
     private static final int ROWS = Integer.getInteger("millrace.sql.lookup.rows", 1_000_000);
     private static final int SECONDS = Integer.getInteger("millrace.sql.lookup.seconds", 5);
     private static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
-    private static final int WARM_UP_SECONDS = 15;
+    private static final int WARM_UP_SECONDS = 30;
     private static final Pattern RATE = Pattern.compile("tps = ([\\d.]+)");
 
     @TempDir

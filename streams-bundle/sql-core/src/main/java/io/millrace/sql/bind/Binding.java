@@ -102,7 +102,8 @@ final class Binding {
     private Optional<Relation> search(From.Table table) {
         SearchPath path = views.isEmpty() ? session.searchPath() : SearchPath.DEFAULT;
         SqlException denied = null;
-        for (RelationName name : path.candidates(table.name()).toList()) {
+        for (String schema : path.searched()) {
+            RelationName name = new RelationName(schema, table.name());
             try {
                 Optional<Relation> found = catalog.find(name, views.peek());
                 if (found.isPresent()) {

@@ -47,7 +47,7 @@ public final class Parameters {
         return values != null;
     }
 
-    Expr get(int number) {
+    public Expr get(int number) {
         if (number < 1 || number > (values == null ? MAX_COUNT : values.size())) {
             throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter $" + number);
         }

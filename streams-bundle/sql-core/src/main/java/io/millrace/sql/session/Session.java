@@ -7,6 +7,7 @@ import io.millrace.sql.catalog.Caller;
 import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.exec.MemoryPool;
+import io.millrace.sql.parse.LookupText;
 import io.millrace.sql.parse.Parser;
 import io.millrace.sql.type.Column;
 import io.millrace.sql.type.Secrets;
@@ -49,6 +50,7 @@ public final class Session implements AutoCloseable {
     final Activity activity;
     final PreparedStatements prepared = new PreparedStatements(this);
     final Cursors cursors = new Cursors(this);
+    final LookupCache lookups = new LookupCache();
     Consumer<String> notices = _ -> {};
     /** Null outside a transaction block. */
     TransactionBlock block;
@@ -127,6 +129,15 @@ public final class Session implements AutoCloseable {
         try (MemoryPool.Account tree = account()) {
             tree.reserve(Math.min(sql.length() * 100L, 32L << 20));
             return Parser.parse(sql);
+        }
+    }
+
+    /** Returns null if the text has a syntax error, whose position only the original text can tell. */
+    public List<Statement> parse(LookupText lookup) {
+        try {
+            return lookups.parse(lookup);
+        } catch (SqlException _) {
+            return null;
         }
     }
 

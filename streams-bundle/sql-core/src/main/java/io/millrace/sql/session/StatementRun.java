@@ -8,6 +8,7 @@ import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.catalog.Command;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.Execution;
+import io.millrace.sql.catalog.KeyRange;
 import io.millrace.sql.catalog.Memory;
 import io.millrace.sql.catalog.Relation;
 import io.millrace.sql.catalog.Result;
@@ -49,6 +50,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     private final Cancellation cancellation;
     private final MemoryPool.Account memory;
     private final Binder binder;
+    private final Parameters parameters;
     private final long startTime = now();
     private final Map<RelationName, Optional<Relation>> relations = new HashMap<>();
     private SystemCatalog system;
@@ -57,6 +59,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
     StatementRun(Session session, Parameters parameters, Cancellation cancellation) {
         this.session = session;
         this.cancellation = cancellation;
+        this.parameters = parameters;
         this.memory = session.account();
         this.binder = new Binder(
                 (name, view) -> find(name).map(found -> view == null ? found : session.backend.asSeenBy(view, found)),
@@ -119,11 +122,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     private Result result(Statement statement) {
         return switch (statement) {
-            case Statement.Select select ->
-                session.backend.startQuery(() -> {
-                    BoundQuery query = binder.query(select.query());
-                    return Result.rows(query.columns(), run(query.plan()));
-                });
+            case Statement.Select select -> session.backend.startQuery(() -> query(select));
             case Statement.Explain(Statement.Select select) -> {
                 Plan plan = binder.query(select.query()).plan();
                 List<String> lines =
@@ -154,6 +153,20 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
             case Statement.Explain(Statement.CreateMaterializedView view) -> planView(statement, view);
             default -> command(statement);
         };
+    }
+
+    private Result query(Statement.Select select) {
+        KeyLookup lookup = session.lookups.plan(select);
+        KeyRange range = lookup != null && lookup.relation().equals(binder.relation(lookup.table()))
+                ? lookup.range(parameters, zone())
+                : null;
+        Result found = range == null ? null : lookup.run(range, session.backend, this);
+        if (found != null) {
+            return found;
+        }
+        BoundQuery query = binder.query(select.query());
+        session.lookups.put(select, KeyLookup.of(select.query(), query.columns(), binder::relation, session.backend));
+        return Result.rows(query.columns(), run(query.plan()));
     }
 
     private Result command(Statement statement) {
@@ -317,7 +330,8 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public SearchPath searchPath() {
-        return SearchPath.parse(setting(SearchPath.SETTING), user());
+        String text = setting(SearchPath.SETTING);
+        return text.equals(RelationName.DEFAULT_SCHEMA) ? SearchPath.DEFAULT : SearchPath.parse(text, user());
     }
 
     @Override

@@ -40,9 +40,11 @@ public record SearchPath(List<String> schemas) {
 
     /** The system catalogs come first, unless the path gives them another place. */
     public List<String> searched() {
-        return schemas.contains(CATALOG)
-                ? schemas
-                : Stream.concat(Stream.of(CATALOG), schemas.stream()).toList();
+        List<String> searched = new ArrayList<>(schemas);
+        if (!searched.contains(CATALOG)) {
+            searched.addFirst(CATALOG);
+        }
+        return searched;
     }
 
     /** Returns what a name may stand for, in the order of precedence. */

@@ -6,6 +6,7 @@ import io.millrace.sql.ast.Statement;
 import io.millrace.sql.bind.Parameters;
 import io.millrace.sql.catalog.Result;
 import io.millrace.sql.exec.MemoryPool;
+import io.millrace.sql.parse.LookupText;
 import io.millrace.sql.session.Errors;
 import io.millrace.sql.session.PreparedStatements;
 import io.millrace.sql.session.Session;
@@ -142,7 +143,10 @@ final class QueryProtocol implements AutoCloseable {
         message.end();
         session.prepared().remove("");
         closePortal("");
-        List<Statement> parsed = parseText();
+        LookupText lookup = LookupText.of(currentText);
+        List<Statement> known = lookup == null ? null : session.parse(lookup);
+        List<Statement> parsed = known == null ? parseText() : known;
+        Parameters constants = known == null ? Parameters.none() : Parameters.of(lookup.types(), lookup.values());
         if (parsed.isEmpty()) {
             out.send('I');
         }
@@ -150,8 +154,7 @@ final class QueryProtocol implements AutoCloseable {
             memory.reserve(PreparedStatements.bytesFor(message.size()));
             for (Statement statement : parsed) {
                 boolean binary = session.cursors().isBinary(statement);
-                try (Portal portal =
-                        new Portal(session, statement, currentText, Parameters.none(), null, _ -> binary)) {
+                try (Portal portal = new Portal(session, statement, currentText, constants, null, _ -> binary)) {
                     run(portal, 0, true);
                 }
             }

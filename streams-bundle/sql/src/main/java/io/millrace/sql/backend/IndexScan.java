@@ -14,7 +14,6 @@ import io.millrace.sql.platform.Permissions;
 import io.millrace.sql.type.Column;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** The reads of one statement through one index. */
 final class IndexScan implements IndexReader {
@@ -29,6 +28,7 @@ final class IndexScan implements IndexReader {
     private final int[] positions;
     private final Supplier<ReadSnapshot.Pin> pin;
     private final PendingRows uncommitted;
+    private boolean hasAllColumns = true;
     private boolean opened;
     /** Null unless the index is acquired. */
     private List<Long> ends;
@@ -48,8 +48,11 @@ final class IndexScan implements IndexReader {
         this.permissions = permissions;
         this.execution = execution;
         this.index = index;
-        this.positions =
-                columns.stream().mapToInt(index.definition.columns()::indexOf).toArray();
+        this.positions = new int[columns.size()];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = index.definition.columns().indexOf(columns.get(i));
+            hasAllColumns &= positions[i] >= 0;
+        }
         this.pin = pin;
         this.uncommitted = uncommitted;
     }
@@ -77,7 +80,7 @@ final class IndexScan implements IndexReader {
                         definition.format().own()
                                 ? LogReader.Isolation.READ_UNCOMMITTED
                                 : LogReader.Isolation.READ_COMMITTED);
-        if (IntStream.of(positions).anyMatch(position -> position < 0)
+        if (!hasAllColumns
                 || wanted.size() != definition.partitions()
                 || (pinned != null
                         && pinned.table() != null

@@ -124,10 +124,7 @@ final class Indexes implements AutoCloseable {
                 index);
         Name key = new Name(name, index.name());
         TopicIndex known = built.get(key);
-        if (known != null
-                && known.definition.equals(wanted)
-                && !known.needsRebuild()
-                && !(member.format().isAppendOnly() && known.hasDeletedRows())) {
+        if (known != null && known.definition.equals(wanted) && known.isCurrent()) {
             return Optional.of(known);
         }
         closing.check();

@@ -24,6 +24,7 @@ import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -45,6 +45,11 @@ final class LogBackend implements Backend {
     private final TableStatements tables;
     /** Several statements can be open at once, as the portals of a client. */
     private final Map<Execution, Map<RelationName, ReadSnapshot.Pin>> snapshots = new WeakHashMap<>();
+
+    private final RecentAnswers<RelationName, List<Index>> recentIndexes = new RecentAnswers<>();
+    private final RecentAnswers<Map.Entry<RelationName, Index>, TopicIndex> recentCopies = new RecentAnswers<>();
+    private final RecentAnswers<Set<RelationName>, Map<RelationName, ReadSnapshot.Pin>> recentSnapshots =
+            new RecentAnswers<>();
 
     private LogBackend(Resources resources, Permissions permissions) {
         this.resources = resources;
@@ -112,13 +117,11 @@ final class LogBackend implements Backend {
         }
         snapshots.put(execution, reporting(() -> {
             Catalog catalog = resources.catalog.read();
-            return new ReadSnapshot(resources, execution)
-                    .choose(scanned.stream()
-                            .filter(name -> catalog.member(name)
-                                    .filter(member ->
-                                            permissions.allows(Permissions.Action.READ, Relations.resource(member)))
-                                    .isPresent())
-                            .collect(Collectors.toSet()));
+            Set<RelationName> readable = new HashSet<>(scanned);
+            readable.removeIf(name -> catalog.member(name)
+                    .filter(member -> permissions.allows(Permissions.Action.READ, Relations.resource(member)))
+                    .isEmpty());
+            return new ReadSnapshot(resources, execution).choose(readable, recentSnapshots);
         }));
     }
 
@@ -143,7 +146,11 @@ final class LogBackend implements Backend {
 
     @Override
     public List<Index> indexes(Relation relation) {
-        return reporting(() -> resources.indexes.of(resources.catalog.read(), relation.name()));
+        return reporting(() -> {
+            Catalog catalog = resources.catalog.read();
+            return recentIndexes.get(
+                    catalog, resources.log.timeline(), relation.name(), name -> resources.indexes.of(catalog, name));
+        });
     }
 
     @Override
@@ -151,18 +158,27 @@ final class LogBackend implements Backend {
         RelationName name = relation.name();
         return reporting(() -> {
             String topic = relations.readable(relation).topic();
-            return resources.indexes.find(resources.catalog.read(), name, index).map(found -> {
-                resources.indexes.load(found, execution.cancellation());
-                warnings.sendRecent(name, topic, execution);
-                return new IndexScan(
-                        resources,
-                        permissions,
-                        execution,
-                        found,
-                        columns,
-                        () -> pin(name, execution),
-                        tables.uncommitted(name));
-            });
+            Catalog catalog = resources.catalog.read();
+            TopicIndex known = recentCopies.get(
+                    catalog,
+                    resources.log.timeline(),
+                    Map.entry(name, index),
+                    _ -> resources.indexes.find(catalog, name, index).orElse(null));
+            return Optional.ofNullable(known)
+                    .filter(TopicIndex::isCurrent)
+                    .or(() -> resources.indexes.find(catalog, name, index))
+                    .map(found -> {
+                        resources.indexes.load(found, execution.cancellation());
+                        warnings.sendRecent(name, topic, execution);
+                        return new IndexScan(
+                                resources,
+                                permissions,
+                                execution,
+                                found,
+                                columns,
+                                () -> pin(name, execution),
+                                tables.uncommitted(name));
+                    });
         });
     }
 

@@ -35,11 +35,29 @@ record ReadSnapshot(Resources resources, Execution execution) {
     record Pin(List<Long> ends, SourceTable table) {}
 
     /** A relation that is not in the result is read to its end. */
-    Map<RelationName, Pin> choose(Set<RelationName> scanned) {
+    Map<RelationName, Pin> choose(
+            Set<RelationName> scanned, RecentAnswers<Set<RelationName>, Map<RelationName, Pin>> recent) {
         if (scanned.isEmpty() || "off".equals(execution.setting("consistent_reads"))) {
             return Map.of();
         }
         Catalog catalog = resources.catalog.read();
+        for (RelationName name : scanned) {
+            CatalogEntry owner = catalog.owner(name).orElse(null);
+            // A table is read to its end, which moves without an epoch.
+            if (owner != null && owner.kind() == ObjectKind.TABLE) {
+                return scanned.size() == 1 && resources.epochs().covers(catalog, name)
+                        ? Map.of(name, tableEnd(owner))
+                        : choose(catalog, scanned);
+            }
+        }
+        Map<RelationName, Pin> pins = recent.get(catalog, resources.log.sync(), scanned, _ -> {
+            Map<RelationName, Pin> chosen = choose(catalog, scanned);
+            return chosen.isEmpty() ? null : chosen;
+        });
+        return pins == null ? Map.of() : pins;
+    }
+
+    private Map<RelationName, Pin> choose(Catalog catalog, Set<RelationName> scanned) {
         Map<RelationName, TopicFormat> formats = scanned.stream()
                 .filter(name -> resources.epochs().covers(catalog, name))
                 .collect(Collectors.toMap(
@@ -63,15 +81,12 @@ record ReadSnapshot(Resources resources, Execution execution) {
     }
 
     private Map<RelationName, Pin> tableEnds(List<CatalogEntry> tables) {
-        return tables.stream()
-                .collect(Collectors.toMap(
-                        CatalogEntry::name,
-                        table -> new Pin(
-                                List.of(resources
-                                        .epochs()
-                                        .reader(table.resource(), 0)
-                                        .settledOffset(execution.cancellation())),
-                                null)));
+        return tables.stream().collect(Collectors.toMap(CatalogEntry::name, this::tableEnd));
+    }
+
+    private Pin tableEnd(CatalogEntry table) {
+        return new Pin(
+                List.of(resources.epochs().reader(table.resource(), 0).settledOffset(execution.cancellation())), null);
     }
 
     private Map<RelationName, Pin> await(

@@ -89,8 +89,8 @@ final class TopicIndex {
     private final List<List<Long>> readers = new ArrayList<>();
 
     private long markedAt = System.nanoTime();
-    private boolean retired;
 
+    private volatile boolean retired;
     private volatile long advancedAt = markedAt;
     private volatile long usedAt = markedAt;
     private volatile boolean loaded;
@@ -146,8 +146,11 @@ final class TopicIndex {
                         : hasBadRows ? "some rows cannot be read" : null);
     }
 
-    boolean needsRebuild() {
-        return System.nanoTime() - advancedAt > (failed ? RETRY_NANOS : MAX_PAUSE_NANOS);
+    /** Returns false if it must be built again. */
+    boolean isCurrent() {
+        return !retired
+                && System.nanoTime() - advancedAt <= (failed ? RETRY_NANOS : MAX_PAUSE_NANOS)
+                && !(definition.format.isAppendOnly() && hasDeletedRows());
     }
 
     /** Whether retention or a client has deleted records whose rows it has. A source repeats the rows that it keeps. */

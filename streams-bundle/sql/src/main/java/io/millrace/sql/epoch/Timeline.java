@@ -48,7 +48,15 @@ public final class Timeline {
 
     private final Map<Runnable, Collection<String>> listeners = new HashMap<>();
 
+    private long version;
+
+    /** Returns a number that differs after each change. */
+    public synchronized long version() {
+        return version;
+    }
+
     public synchronized void apply(long offset, EpochRecord record) {
+        version++;
         last.put(record.key(), record);
         switch (record) {
             // The clocks of the nodes differ, and may step back.
@@ -98,6 +106,7 @@ public final class Timeline {
 
     /** Applies a tombstone. */
     public synchronized void remove(String key) {
+        version++;
         last.remove(key);
         results.remove(key);
         floors.remove(key);
@@ -106,6 +115,7 @@ public final class Timeline {
     }
 
     public synchronized void clear() {
+        version++;
         last.clear();
         results.clear();
         floors.clear();

@@ -7,8 +7,11 @@ import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.file.Path;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads by key and changes of tables, beside PostgreSQL. */
 @Tag(Suite.E2E)
@@ -201,6 +206,74 @@ class SqlIndexIT {
                         .collect(Collectors.joining(" ")))
                 .as(query)
                 .isEqualTo(indexes);
+    }
+
+    /** A session keeps the plan of a lookup, whether that is prepared or has its values in its text. */
+    @ParameterizedTest
+    @ValueSource(strings = {"preferQueryMode=simple", "prepareThreshold=1"})
+    void aRepeatedLookupFollowsItsValuesItsRowsAndItsRelation(String protocol) throws Exception {
+        String tags = "CREATE TABLE tag (name text, n int, hits int, PRIMARY KEY (name, n))";
+        onBoth(tags + "; INSERT INTO tag VALUES ('a', 1, 0), ('a', 2, 0), ('', 1, 0), ('a = 1', 7, 0)");
+        sql.run("CREATE MATERIALIZED VIEW tags AS TABLE tag");
+        List<String> conditions = List.of(
+                "name = 'a' AND n = 1",
+                "name = 'a' AND n = 2",
+                "name = 'a' AND n = '2'",
+                "name = 'a' AND n = 5000000000",
+                "name = 'a' AND n = 'x'",
+                "name = 1 AND n = 1",
+                "n = 1 and name='';",
+                "name = 'a = 1'",
+                "name = 'a'",
+                "n = 1",
+                "n = 1 AND n = 2");
+        try (SqlConnection reader = SqlConnection.to(port, "millrace?user=test&" + protocol)) {
+            for (String change : List.of(
+                    "UPDATE tag SET hits = 5", "DELETE FROM tag WHERE n = 2", "INSERT INTO tag VALUES ('a', 2, 9)")) {
+                for (String condition : conditions) {
+                    String query = "SELECT hits, t.* FROM tag t WHERE " + condition;
+                    assertThat(rows(reader, query)).as(query).isEqualTo(rows(shop.source, query));
+                    assertThat(rows(reader, query.replace("tag", "tags")))
+                            .as(query)
+                            .isEqualTo(rows(shop.source, query));
+                }
+                onBoth(change);
+                sql.run("FLUSH");
+            }
+            try (PreparedStatement lookup =
+                    reader.jdbc().prepareStatement("SELECT hits FROM tag WHERE n = ? AND name = ?")) {
+                assertThat(hits(lookup, 1)).containsExactly(5);
+                assertThat(hits(lookup, 2)).containsExactly(9);
+                reader.run("BEGIN; UPDATE tag SET hits = 6");
+                assertThat(hits(lookup, 2)).containsExactly(6);
+                reader.run("ROLLBACK");
+                sql.run("DROP TABLE tag CASCADE; CREATE TABLE tag (hits int, n bigint PRIMARY KEY, name text)");
+                sql.run("INSERT INTO tag VALUES (3, 1, 'a'), (4, 2, 'b')");
+                assertThat(hits(lookup, 1)).containsExactly(3);
+                assertThat(hits(lookup, 2)).isEmpty();
+            }
+        }
+        onBoth("DROP TABLE tag");
+    }
+
+    private static String rows(SqlConnection connection, String query) {
+        try {
+            return connection.run(query).toString();
+        } catch (SQLException e) {
+            return e.getSQLState();
+        }
+    }
+
+    private static List<Integer> hits(PreparedStatement lookup, int n) throws SQLException {
+        lookup.setInt(1, n);
+        lookup.setString(2, "a");
+        List<Integer> hits = new ArrayList<>();
+        try (ResultSet rows = lookup.executeQuery()) {
+            while (rows.next()) {
+                hits.add(rows.getInt(1));
+            }
+        }
+        return hits;
     }
 
     @Test
