@@ -138,7 +138,7 @@ final class Rebuilds {
         return replanned;
     }
 
-    /** Stores all plans, or none if the catalog has changed or one of the objects is busy. */
+    /** Stores all plans, or none if one of the objects is busy, or it or a related one has changed. */
     void store(Catalog catalog, List<CatalogEntry> replanned) {
         if (!replanned.stream()
                 .flatMap(entry -> catalog.current(entry).stream())
@@ -152,7 +152,15 @@ final class Rebuilds {
                                 catalog.current(sink).orElseThrow().dataflow().output(),
                                 sink.dataflow().output()));
         resources.catalog.update(
-                current -> current.equals(catalog) ? Exprs.map(replanned, CatalogTopic.Change::put) : List.of());
+                current -> related(current, replanned).equals(related(catalog, replanned)) ? Exprs.map(replanned, CatalogTopic.Change::put) : List.of());
+    }
+
+    /** Returns the stored state of all that the plans read or affect. Statements on other objects must not delay them. */
+    private static List<CatalogEntry> related(Catalog catalog, List<CatalogEntry> plans) {
+        List<CatalogEntry> stored = plans.stream().flatMap(plan -> catalog.current(plan).stream()).toList();
+        return catalog.withInputs(Exprs.concat(plans, catalog.withDependents(stored, true))).stream()
+                .flatMap(entry -> catalog.current(entry).stream())
+                .toList();
     }
 
     private void replaceJob(CatalogEntry view) {
