@@ -12,6 +12,7 @@ import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
+import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
@@ -104,7 +105,9 @@ final class DatabaseWatch implements AutoCloseable {
         String oid = target.oid();
         if (oid != null && oid.equals(config.path(Database.TABLE_OIDS).asText(oid))) {
             verifier.offer(sink, config);
-            return verifier.problem(sink);
+            return target.missingColumn(sink.dataflow().output())
+                    .map(column -> "its table has no column " + Identifiers.printable(column) + "; add that again")
+                    .or(() -> verifier.problem(sink));
         }
         RowFormat format = sink.dataflow().output();
         String lost = "its table was dropped or replaced";

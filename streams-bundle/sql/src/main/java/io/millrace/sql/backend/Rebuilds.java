@@ -151,13 +151,15 @@ final class Rebuilds {
                         .widen(
                                 catalog.current(sink).orElseThrow().dataflow().output(),
                                 sink.dataflow().output()));
-        resources.catalog.update(
-                current -> related(current, replanned).equals(related(catalog, replanned)) ? Exprs.map(replanned, CatalogTopic.Change::put) : List.of());
+        resources.catalog.update(current -> related(current, replanned).equals(related(catalog, replanned))
+                ? Exprs.map(replanned, CatalogTopic.Change::put)
+                : List.of());
     }
 
     /** Returns the stored state of all that the plans read or affect. Statements on other objects must not delay them. */
     private static List<CatalogEntry> related(Catalog catalog, List<CatalogEntry> plans) {
-        List<CatalogEntry> stored = plans.stream().flatMap(plan -> catalog.current(plan).stream()).toList();
+        List<CatalogEntry> stored =
+                plans.stream().flatMap(plan -> catalog.current(plan).stream()).toList();
         return catalog.withInputs(Exprs.concat(plans, catalog.withDependents(stored, true))).stream()
                 .flatMap(entry -> catalog.current(entry).stream())
                 .toList();

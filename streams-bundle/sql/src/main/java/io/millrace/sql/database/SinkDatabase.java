@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -156,6 +157,15 @@ public record SinkDatabase(Database database, String schema, String table) {
             return existing(sql).types.isEmpty() ? null : "0";
         }
         return sql.text("SELECT to_regclass(?)::oid", quoted());
+    }
+
+    /** Returns a column of the format that the table lacks. */
+    public Optional<String> missingColumn(RowFormat format) {
+        Map<String, String> present = database.use(this::existing).types;
+        return format.columns().stream()
+                .map(Column::name)
+                .filter(name -> !present.containsKey(name))
+                .findFirst();
     }
 
     /** Creates the table unless it exists, and returns its OID. */

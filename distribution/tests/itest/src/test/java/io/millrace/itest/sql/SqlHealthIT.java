@@ -188,6 +188,8 @@ class SqlHealthIT {
         assertThat(shop.reports.run("DELETE FROM prices WHERE id = 9 RETURNING id"))
                 .hasSize(1);
         await(() -> shown("SINKS", "priced"), "|0|0|0|null");
+        shop.reports.run("ALTER TABLE prices DROP note");
+        await(this::findings, "sink priced: its table has no column note");
         sql.run("DROP TABLE prices CASCADE");
     }
 
