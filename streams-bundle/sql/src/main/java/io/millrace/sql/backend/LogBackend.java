@@ -1,5 +1,6 @@
 package io.millrace.sql.backend;
 
+import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Identity;
 import io.millrace.api.http.HttpError;
 import io.millrace.sql.catalog.Backend;
@@ -116,6 +117,7 @@ final class LogBackend implements Backend {
             return;
         }
         snapshots.put(execution, reporting(() -> {
+ permissions.awaitQuota(Access.Transfer.FETCH, execution.cancellation());
             Catalog catalog = resources.catalog.read();
             Set<RelationName> readable = new HashSet<>(scanned);
             readable.removeIf(name -> catalog.member(name)

@@ -29,6 +29,7 @@ final class TableStatements {
     }
 
     Result run(Command.Modification command, Execution execution) {
+        permissions.awaitQuota(Access.Transfer.PRODUCE, execution.cancellation());
         CatalogEntry table = writable(command);
         if (block != null) {
             return block.run(table, command, execution).result(command);

@@ -75,6 +75,12 @@ public record Permissions(Node node, Identity identity) {
         }
     }
 
+    /** Waits out what earlier statements owe, which a cancellation or a disconnect may have cut short. */
+    public void awaitQuota(Access.Transfer transfer, Cancellation cancellation) {
+        throttle(transfer, 0, cancellation);
+        cancellation.check();
+    }
+
     /** A connector reaches other servers and the node's files, so it takes the same permission as over REST. */
     public void requireConnectors() {
         if (!allows(Access.Wish.ofCluster("ALTER_CONFIGS"))) {

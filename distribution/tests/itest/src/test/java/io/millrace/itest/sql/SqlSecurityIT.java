@@ -76,7 +76,7 @@ class SqlSecurityIT {
                                 .body())
                         .contains(DENIED);
                 checkPasswords(node, admin);
-                checkInternalTopics(node, admin);
+                checkInternalTopicsAndQuotas(node, admin);
                 checkCreator(node, admin, shop);
                 checkChanges(node, admin, ann);
                 checkRevocation(node, admin, ann);
@@ -157,8 +157,9 @@ class SqlSecurityIT {
                 .doesNotContain("[hidden]");
     }
 
-    private void checkInternalTopics(SecuredNode node, SqlConnection admin) throws Exception {
-        node.addUser("bob", ", \"read\": [\"*\"]");
+    private void checkInternalTopicsAndQuotas(SecuredNode node, SqlConnection admin) throws Exception {
+        node.addUser("bob", ", \"read\": [\"*\"], \"write\": [\"notes\"]");
+ admin.run("CREATE TABLE notes (body text)");
         List<String> internal = admin.rows("SHOW TOPICS").stream()
                 .map(List::getFirst)
                 .filter(topic -> topic.startsWith("sql-"))
@@ -169,12 +170,25 @@ class SqlSecurityIT {
             internal.forEach(topic -> bob.assertFails("TABLE \"" + topic + "\"", DENIED));
             quotas.alterClientQuotas(List.of(new ClientQuotaAlteration(
                             new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "bob")),
-                            List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0)))))
+                            List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0), new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)))))
                     .all()
                     .get();
             // At that rate the query would take hours.
             bob.run("SET statement_timeout = '1s'");
             bob.assertFails("TABLE shop.orders", "57014");
+            // A timeout ends the wait after a commit, but the next write has to wait first.
+            String insert = "INSERT INTO notes VALUES (repeat('x', 100000))";
+            node.await("a write that is committed", () -> succeeds(bob, insert));
+            bob.assertFails(insert, "57014");
+        }
+    }
+
+    private static boolean succeeds(SqlConnection session, String statement) {
+        try {
+            session.run(statement);
+            return true;
+        } catch (SQLException _) {
+            return false;
         }
     }
 
