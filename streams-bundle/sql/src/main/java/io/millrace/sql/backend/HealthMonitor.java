@@ -56,8 +56,12 @@ final class HealthMonitor implements AutoCloseable {
                 Thread.sleep(pause);
                 long start = System.nanoTime();
                 check();
-                pause = Duration.ofNanos(Math.clamp(
-                        PAUSE_PER_ROUND * (System.nanoTime() - start), INTERVAL.toNanos(), MAX_INTERVAL.toNanos()));
+                pause = resources.rebuilds.isBusy()
+                        ? INTERVAL
+                        : Duration.ofNanos(Math.clamp(
+                                PAUSE_PER_ROUND * (System.nanoTime() - start),
+                                INTERVAL.toNanos(),
+                                MAX_INTERVAL.toNanos()));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -117,7 +117,7 @@ final class LogBackend implements Backend {
             return;
         }
         snapshots.put(execution, reporting(() -> {
- permissions.awaitQuota(Access.Transfer.FETCH, execution.cancellation());
+            permissions.awaitQuota(Access.Transfer.FETCH, execution.cancellation());
             Catalog catalog = resources.catalog.read();
             Set<RelationName> readable = new HashSet<>(scanned);
             readable.removeIf(name -> catalog.member(name)

@@ -38,6 +38,8 @@ final class Rebuilds {
     /** Why a view keeps its plan, by its id. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
+    private volatile boolean busy;
+
     Rebuilds(Resources resources) {
         this.resources = resources;
         this.swaps = new Swaps(resources);
@@ -79,6 +81,9 @@ final class Rebuilds {
     synchronized void run() {
         advanceSwaps(Replacement.Phase.BUILDING);
         List<CatalogEntry> views = jobs(resources.catalog.read());
+        busy = views.stream()
+                .anyMatch(view -> view.replacement(Replacement.Phase.BUILDING, Replacement.Phase.SWITCHING)
+                        .isPresent());
         refusals.keySet().retainAll(Exprs.map(views, CatalogEntry::id));
         for (CatalogEntry view : views) {
             try {
@@ -101,6 +106,11 @@ final class Rebuilds {
                 .filter(Rebuilds::isPending)
                 .forEach(this::replaceJob);
         advanceSwaps(Replacement.Phase.SWITCHING, Replacement.Phase.ABANDONED);
+    }
+
+    /** Whether the last run found a replacement under way, which needs further runs. */
+    boolean isBusy() {
+        return busy;
     }
 
     private void advanceSwaps(Replacement.Phase... phases) {

@@ -45,6 +45,8 @@ public final class RowComparison {
 
     private final State state;
     private final boolean keyed;
+    /** Rows that repeat a key, in a table that has lost its primary key. */
+    private long repeated;
 
     public RowComparison(State state, boolean keyed) {
         this.state = state;
@@ -54,6 +56,7 @@ public final class RowComparison {
     /** Takes a row of the table. */
     public void found(byte[] key, long hash) {
         Tally tally = tally(key);
+        repeated += keyed && tally.found != 0 ? 1 : 0;
         put(key, new Tally(keyed ? hash | 1 : tally.found + 1, tally.expected, tally.mark));
     }
 
@@ -84,7 +87,7 @@ public final class RowComparison {
 
     public Difference difference() {
         long wrong = 0;
-        long foreign = 0;
+        long foreign = repeated;
         boolean reused = false;
         long fingerprint = 0;
         for (State.Entry entry : state.scan(ROWS)) {

@@ -121,6 +121,12 @@ public record SinkDatabase(Database database, String schema, String table) {
                         "table " + quoted() + " of database " + database + " needs the primary key ("
                                 + String.join(", ", keyNames(planned)) + "); or drop it, and the sink creates it");
             }
+            if (format.isKeyed()
+                    && format.isKeyedByColumns()
+                    && format.keyColumns().stream().anyMatch(Column::nullable)) {
+                notices.accept(
+                        "the view's key may be NULL, which the primary key of table " + quoted() + " would refuse");
+            }
             if (sql.isTrue("SELECT true FROM " + quoted() + " LIMIT 1")) {
                 notices.accept("table " + quoted() + " is not empty; its rows stay unless the sink replaces them");
             }

@@ -12,6 +12,8 @@ import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextFormat;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -51,7 +53,7 @@ public final class SinkRows {
     private final RowComparison comparison;
     private final List<Column> key;
     private final MessageDigest digest;
-    /** The columns whose type in the table keeps each value as it is. */
+    /** The columns whose type in the table keeps each value as it is, or only rounds it. */
     private final List<Column> compared = new ArrayList<>();
 
     public SinkRows(RowFormat format, RowComparison comparison) {
@@ -89,7 +91,14 @@ public final class SinkRows {
                 .ifPresent(table -> table.columns()
                         .forEach(
                                 column -> types.put(column.name(), column.type().sql())));
-        format.columns().stream().filter(column -> keeps(types, column)).forEach(compared::add);
+        for (Column column : format.columns()) {
+            String declared = types.getOrDefault(column.name(), "");
+            if (keeps(types, column)) {
+                compared.add(column);
+            } else if (column.type().is(SqlType.Kind.NUMERIC) && declared.matches("numeric(\\(\\d+,\\d+\\))?")) {
+                compared.add(new Column(column.name(), SqlType.parse(declared)));
+            }
+        }
         return key.stream().allMatch(column -> keeps(types, column));
     }
 
@@ -151,7 +160,10 @@ public final class SinkRows {
     /** Others may have written a value that Millrace's type cannot hold. */
     private static Object value(SqlType type, String text) {
         try {
-            return text == null ? null : TextFormat.parse(type, text, ZoneOffset.UTC);
+            Object value = text == null ? null : TextFormat.parse(type, text, ZoneOffset.UTC);
+            return value instanceof BigDecimal number && type.precision() >= 0
+                    ? number.setScale(type.scale(), RoundingMode.HALF_UP)
+                    : value;
         } catch (SqlException _) {
             return text;
         }

@@ -116,6 +116,7 @@ public record SchemaGuard(
     }
 
     private RuntimeException changed(Column column, String how) {
-        return new MismatchException(describe("column " + column.name() + " of " + table + " " + how));
+        return new MismatchException(describe("column " + column.name() + " of " + table + " " + how)
+                + ", unless SHOW MATERIALIZED VIEWS names an obstacle to a rebuild that you can remove");
     }
 }

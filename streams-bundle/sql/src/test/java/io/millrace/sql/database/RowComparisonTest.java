@@ -77,6 +77,17 @@ class RowComparisonTest {
     }
 
     @Test
+    void aSecondRowWithTheSameKeyIsNotTheSinks() {
+        try (State state = state()) {
+            RowComparison comparison = new RowComparison(state, true);
+            List.of(1, 2, 2).forEach(row -> comparison.found(key(row), 8));
+            List.of(1, 2).forEach(row -> comparison.written(key(row), 8));
+
+            assertThat(comparison.difference()).extracting("wrong", "foreign").containsExactly(0L, 1L);
+        }
+    }
+
+    @Test
     void rowsWithoutAKeyAreCounted() {
         try (State state = state()) {
             RowComparison comparison = new RowComparison(state, false);

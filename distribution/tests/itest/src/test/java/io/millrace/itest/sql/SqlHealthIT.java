@@ -182,7 +182,8 @@ class SqlHealthIT {
         String query = "SELECT id, amount FROM prices WHERE id < 4";
         shop.reports.await(query, sql.run(query));
 
-        shop.reports.run("UPDATE prices SET amount = 0 WHERE id = 1; UPDATE prices SET id = 9 WHERE id = 2");
+        shop.reports.run(
+                "ALTER TABLE prices ALTER amount TYPE numeric(8, 2); UPDATE prices SET amount = 0 WHERE id = 1; UPDATE prices SET id = 9 WHERE id = 2");
         shop.reports.await(query, sql.run(query));
         await(this::findings, "sink priced: its table has 1 rows that it did not write");
         assertThat(shop.reports.run("DELETE FROM prices WHERE id = 9 RETURNING id"))

@@ -159,7 +159,7 @@ class SqlSecurityIT {
 
     private void checkInternalTopicsAndQuotas(SecuredNode node, SqlConnection admin) throws Exception {
         node.addUser("bob", ", \"read\": [\"*\"], \"write\": [\"notes\"]");
- admin.run("CREATE TABLE notes (body text)");
+        admin.run("CREATE TABLE notes (body text)");
         List<String> internal = admin.rows("SHOW TOPICS").stream()
                 .map(List::getFirst)
                 .filter(topic -> topic.startsWith("sql-"))
@@ -170,7 +170,9 @@ class SqlSecurityIT {
             internal.forEach(topic -> bob.assertFails("TABLE \"" + topic + "\"", DENIED));
             quotas.alterClientQuotas(List.of(new ClientQuotaAlteration(
                             new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "bob")),
-                            List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0), new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)))))
+                            List.of(
+                                    new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0),
+                                    new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)))))
                     .all()
                     .get();
             // At that rate the query would take hours.
