@@ -64,8 +64,12 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
         Map<TopicPartition, OffsetAndMetadata> committed = admin.positions(job, isFirst || share.isAll() ? null : partitions(layout, seen));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         committed.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
-        Beginning beginning = Beginning.of(job, inputs(layout, seen, kept.mayGrow() && !committed.isEmpty(), isFirst ? Shard.ALL : share), checkpoint, offsets)
-                .only(partition -> share.contains(flow.taskOf(partition)));
+        List<Beginning.Input> inputs = inputs(layout, seen, kept.mayGrow() && !committed.isEmpty(), isFirst ? Shard.ALL : share);
+        // Another node may have started the job meanwhile. Its state would look like one whose offsets are lost.
+        if (isFirst && inputs.stream().anyMatch(Beginning.Input::hasState) && !Positions.read(logs, topics.checkpoint(), stopping).isNone()) {
+            return prepare(admin, transactions);
+        }
+        Beginning beginning = Beginning.of(job, inputs, checkpoint, offsets).only(partition -> share.contains(flow.taskOf(partition)));
         Map<TopicPartition, String> metadata = new HashMap<>();
         beginning.positions().forEach((partition, offset) -> {
             OffsetAndMetadata there = committed.get(partition);
