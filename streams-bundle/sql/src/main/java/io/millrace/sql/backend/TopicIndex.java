@@ -233,7 +233,7 @@ final class TopicIndex {
     boolean acquire(List<Long> ends, Cancellation cancellation) {
         usedAt = System.nanoTime();
         while (true) {
-            Locks.acquire(lock, cancellation, 0);
+ lockBriefly(cancellation);
             try {
                 if (apply(ends, cancellation)) {
                     boolean readable = !retired && problem().isEmpty();
@@ -250,7 +250,7 @@ final class TopicIndex {
     }
 
     VersionedRows.Page read(IndexLayout.Span span, List<Long> ends, int limit, Cancellation cancellation) {
-        Locks.acquire(lock, cancellation, 0);
+ lockBriefly(cancellation);
         try {
             if (failed) {
                 throw SqlState.SERIALIZATION_FAILURE.error(
@@ -302,8 +302,17 @@ final class TopicIndex {
         });
     }
 
+    /** Passes the threads that wait. If readers took turns, each read would cost several context switches. */
+    private void lockBriefly(Cancellation cancellation) {
+        if (!lock.tryLock()) {
+            Locks.acquire(lock, cancellation, 0);
+        }
+    }
+
     private boolean locked(BooleanSupplier action) {
-        lock.lock();
+        if (!lock.tryLock()) {
+            lock.lock();
+        }
         try {
             boolean result = action.getAsBoolean();
             if (retired && readers.isEmpty()) {
