@@ -233,7 +233,7 @@ final class TopicIndex {
     boolean acquire(List<Long> ends, Cancellation cancellation) {
         usedAt = System.nanoTime();
         while (true) {
- lockBriefly(cancellation);
+            lockBriefly(cancellation);
             try {
                 if (apply(ends, cancellation)) {
                     boolean readable = !retired && problem().isEmpty();
@@ -250,7 +250,7 @@ final class TopicIndex {
     }
 
     VersionedRows.Page read(IndexLayout.Span span, List<Long> ends, int limit, Cancellation cancellation) {
- lockBriefly(cancellation);
+        lockBriefly(cancellation);
         try {
             if (failed) {
                 throw SqlState.SERIALIZATION_FAILURE.error(
