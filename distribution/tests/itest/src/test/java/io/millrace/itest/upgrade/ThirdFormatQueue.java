@@ -6,15 +6,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -69,20 +73,49 @@ record ThirdFormatQueue(ArchivedCluster cluster, ArchivedTopics topics) {
         try (KafkaShareConsumer<String, String> member = member();
                 Admin admin = topics.admin()) {
             // An attempt that a restart interrupts does not count.
-            assertThat(receive(member, 4, _ -> AcknowledgeType.ACCEPT))
+            assertThat(drain(member, admin, 4))
                     .containsExactlyInAnyOrder(
                             "delayed until after the stop: 1", RETRIED + ": 3", "locked: 1", "new: 1");
             topics.send(List.of(task("last")));
-            assertThat(receive(member, 1, _ -> AcknowledgeType.ACCEPT)).containsExactly("last: 1");
+            assertThat(drain(member, admin, 1)).containsExactly("last: 1");
+            assertThat(unfinished(admin).startOffset()).as("the delayed record").isEqualTo(1);
+        }
+    }
 
-            SharePartitionOffsetInfo unfinished = admin.listShareGroupOffsets(
-                            Map.of(GROUP, new ListShareGroupOffsetsSpec()))
+    /**
+     * Accepts at least that many records, until only the delayed one is left. Leadership returns to the preferred replica
+     * soon after the start, which can fail an acknowledgement. Only then may a record come again, and it is listed once.
+     */
+    private List<String> drain(KafkaShareConsumer<String, String> member, Admin admin, int count) throws Exception {
+        List<String> deliveries = new ArrayList<>();
+        Set<Long> unconfirmed = new HashSet<>();
+        cluster.await(count + " accepted records", () -> {
+            ConsumerRecords<String, String> records = member.poll(Duration.ofMillis(50));
+            for (ConsumerRecord<String, String> record : records) {
+                if (!unconfirmed.remove(record.offset())) {
+                    deliveries.add(describe(record));
+                }
+                member.acknowledge(record, AcknowledgeType.ACCEPT);
+            }
+            if (member.commitSync().values().stream().anyMatch(Optional::isPresent)) {
+                records.forEach(record -> unconfirmed.add(record.offset()));
+            }
+            return deliveries.size() >= count && unfinished(admin).lag().equals(Optional.of(1L));
+        });
+        return deliveries;
+    }
+
+    /** The share coordinator moves as well, and until it has loaded, the response lacks the partition. */
+    private SharePartitionOffsetInfo unfinished(Admin admin) throws Exception {
+        AtomicReference<SharePartitionOffsetInfo> found = new AtomicReference<>();
+        cluster.await("the group's offsets", () -> {
+            found.set(admin.listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec()))
                     .partitionsToOffsetInfo(GROUP)
                     .get()
-                    .get(new TopicPartition(TOPIC, 0));
-            assertThat(unfinished.startOffset()).as("the delayed record").isEqualTo(1);
-            assertThat(unfinished.lag()).contains(1L);
-        }
+                    .get(new TopicPartition(TOPIC, 0)));
+            return found.get() != null;
+        });
+        return found.get();
     }
 
     private KafkaShareConsumer<String, String> member() {
@@ -95,8 +128,8 @@ record ThirdFormatQueue(ArchivedCluster cluster, ArchivedTopics topics) {
         return member;
     }
 
-    /** Answers at least that many deliveries, and returns each as {@code VALUE: DELIVERY_COUNT}. */
-    private List<String> receive(
+    /** Answers at least that many deliveries. */
+    private void receive(
             KafkaShareConsumer<String, String> member,
             int count,
             Function<ConsumerRecord<String, String>, AcknowledgeType> answer)
@@ -110,7 +143,6 @@ record ThirdFormatQueue(ArchivedCluster cluster, ArchivedTopics topics) {
             assertThat(member.commitSync().values()).allMatch(Optional::isEmpty);
             return deliveries.size() >= count;
         });
-        return deliveries;
     }
 
     private static String describe(ConsumerRecord<String, String> record) {
