@@ -120,6 +120,7 @@ final class Indexes implements AutoCloseable {
                 resources.topics.partitions(topic),
                 member.format(),
                 member.relation().visibleColumns(),
+                member.relation().primaryKey(),
                 table == null ? null : table.guard(name, false),
                 index);
         Name key = new Name(name, index.name());

@@ -21,10 +21,11 @@ import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.record.internal.Record;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ final class TopicIndex {
             int partitions,
             TopicFormat format,
             List<Column> columns,
+            List<String> primaryKey,
             SchemaGuard guard,
             Index index) {}
 
@@ -79,14 +81,14 @@ final class TopicIndex {
     final Definition definition;
     final IndexLayout layout;
 
-    /** Guards all other mutable state. */
-    private final ReentrantLock lock = new ReentrantLock(true);
+    /** Guards the parts and the rows. */
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(true);
 
     private final List<Part> parts = new ArrayList<>();
     private final Context context;
     private final VersionedRows rows;
-    /** The ends of each open reader. */
-    private final List<List<Long>> readers = new ArrayList<>();
+    /** The ends of each open reader. One is added only with the read lock. */
+    private final List<List<Long>> readers = Collections.synchronizedList(new ArrayList<>());
 
     private long markedAt = System.nanoTime();
 
@@ -100,7 +102,7 @@ final class TopicIndex {
     /** @param start where readers of a database's table begin */
     TopicIndex(Definition definition, Topics topics, StateSpace space, long start) {
         this.definition = definition;
-        this.layout = IndexLayout.of(definition.index, definition.columns);
+        this.layout = IndexLayout.of(definition.index, definition.columns, definition.primaryKey);
         this.context = new Context(new State(space, null));
         this.rows = new VersionedRows(context.state(), layout);
         for (int number = 0; number < definition.partitions; number++) {
@@ -161,11 +163,11 @@ final class TopicIndex {
 
     /** Applies some records, and returns whether nothing is left to do before the ends. */
     boolean step(List<Long> ends, Cancellation cancellation) {
-        Locks.acquire(lock, cancellation, 0);
+        Locks.acquire(lock.writeLock(), cancellation, 0);
         try {
             return apply(ends, cancellation);
         } finally {
-            lock.unlock();
+            lock.writeLock().unlock();
         }
     }
 
@@ -233,24 +235,27 @@ final class TopicIndex {
     boolean acquire(List<Long> ends, Cancellation cancellation) {
         usedAt = System.nanoTime();
         while (true) {
-            lockBriefly(cancellation);
+            Locks.acquire(lock.readLock(), cancellation, 0);
             try {
-                if (apply(ends, cancellation)) {
-                    boolean readable = !retired && problem().isEmpty();
-                    for (int i = 0; i < parts.size(); i++) {
-                        readable &= ends.get(i) >= parts.get(i).oldest;
-                    }
+                boolean reached = loaded;
+                boolean readable = !retired && problem().isEmpty();
+                for (int i = 0; i < parts.size(); i++) {
+                    reached &= parts.get(i).position >= ends.get(i);
+                    readable &= parts.get(i).oldest <= ends.get(i);
+                }
+                if (reached || failed || retired) {
                     return readable && readers.add(ends);
                 }
             } finally {
-                lock.unlock();
+                lock.readLock().unlock();
             }
+            step(ends, cancellation);
             cancellation.check();
         }
     }
 
     VersionedRows.Page read(IndexLayout.Span span, List<Long> ends, int limit, Cancellation cancellation) {
-        lockBriefly(cancellation);
+        Locks.acquire(lock.readLock(), cancellation, 0);
         try {
             if (failed) {
                 throw SqlState.SERIALIZATION_FAILURE.error(
@@ -262,12 +267,15 @@ final class TopicIndex {
             }
             return rows.read(span, isAhead ? ends : null, limit);
         } finally {
-            lock.unlock();
+            lock.readLock().unlock();
         }
     }
 
     void release(List<Long> ends) {
-        locked(() -> readers.remove(ends));
+        readers.remove(ends);
+        if (retired) {
+            retire();
+        }
     }
 
     /** Frees the index once its readers have finished. */
@@ -289,7 +297,7 @@ final class TopicIndex {
                     part.oldest = Math.max(part.oldest, part.expired);
                 }
                 long end = part.expired;
-                for (List<Long> reader : readers) {
+                for (List<Long> reader : List.copyOf(readers)) {
                     end = Math.min(end, reader.get(i));
                 }
                 if (part.keptFrom < end) {
@@ -302,17 +310,8 @@ final class TopicIndex {
         });
     }
 
-    /** Passes the threads that wait. If readers took turns, each read would cost several context switches. */
-    private void lockBriefly(Cancellation cancellation) {
-        if (!lock.tryLock()) {
-            Locks.acquire(lock, cancellation, 0);
-        }
-    }
-
     private boolean locked(BooleanSupplier action) {
-        if (!lock.tryLock()) {
-            lock.lock();
-        }
+        lock.writeLock().lock();
         try {
             boolean result = action.getAsBoolean();
             if (retired && readers.isEmpty()) {
@@ -320,7 +319,7 @@ final class TopicIndex {
             }
             return result;
         } finally {
-            lock.unlock();
+            lock.writeLock().unlock();
         }
     }
 }

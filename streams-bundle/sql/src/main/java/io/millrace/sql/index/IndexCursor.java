@@ -3,6 +3,7 @@ package io.millrace.sql.index;
 import io.millrace.sql.catalog.Cursor;
 import io.millrace.sql.catalog.KeyRange;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -16,6 +17,7 @@ public final class IndexCursor implements Cursor {
     private static final int FIRST_PAGE = 16;
     private static final int MAX_PAGE = 128;
 
+    private final IndexLayout layout;
     private final BiFunction<IndexLayout.Span, Integer, VersionedRows.Page> pages;
     private final Deque<IndexLayout.Span> spans;
     private final NavigableMap<byte[], Long> pending = IndexLayout.newCounts();
@@ -30,6 +32,7 @@ public final class IndexCursor implements Cursor {
             List<KeyRange> ranges,
             BiFunction<IndexLayout.Span, Integer, VersionedRows.Page> pages,
             PendingRows uncommitted) {
+        this.layout = layout;
         this.pages = pages;
         this.spans = new ArrayDeque<>(layout.spans(ranges));
         if (!uncommitted.isEmpty()) {
@@ -58,9 +61,8 @@ public final class IndexCursor implements Cursor {
         VersionedRows.Page read = pages.apply(span, limit);
         page = read.counts();
         pending.subMap(span.from(), read.to()).forEach((item, count) -> page.merge(item, count, Long::sum));
-        IndexLayout.Span rest = new IndexLayout.Span(read.to(), span.to());
-        if (!rest.isEmpty()) {
-            spans.addFirst(rest);
+        if (!Arrays.equals(read.to(), span.to())) {
+            spans.addFirst(layout.rest(span, read.to()));
             limit = MAX_PAGE;
         }
     }

@@ -19,8 +19,9 @@ import java.util.TreeMap;
  * row's length, so none is a prefix of another.
  *
  * @param positions of the keys in a row
+ * @param unique whether rows with equal keys are rare enough to share a {@link Bucket}
  */
-public record IndexLayout(List<Index.Key> keys, List<Integer> positions) {
+public record IndexLayout(List<Index.Key> keys, List<Integer> positions, boolean unique) {
 
     /** Precedes a value that is not NULL; see {@link SortBytes}. */
     private static final int PRESENT = 1;
@@ -28,16 +29,28 @@ public record IndexLayout(List<Index.Key> keys, List<Integer> positions) {
     /** Greater than the byte after any key. */
     private static final int AFTER = 0xff;
 
-    /** The items from one on, and before another. */
-    public record Span(byte[] from, byte[] to) {
+    /**
+     * The items from one on, and before another.
+     *
+     * @param firstBucket none of them is in an earlier bucket
+     * @param isPoint whether all are in that bucket
+     */
+    public record Span(byte[] from, byte[] to, byte[] firstBucket, boolean isPoint) {
+
+        Span(byte[] from, byte[] to) {
+            this(from, to, from, false);
+        }
 
         boolean isEmpty() {
             return Arrays.compareUnsigned(from, to) >= 0;
         }
     }
 
-    public static IndexLayout of(Index index, List<Column> columns) {
-        return new IndexLayout(index.keys(), Exprs.map(index.columns(), Exprs.map(columns, Column::name)::indexOf));
+    public static IndexLayout of(Index index, List<Column> columns, List<String> primaryKey) {
+        return new IndexLayout(
+                index.keys(),
+                Exprs.map(index.columns(), Exprs.map(columns, Column::name)::indexOf),
+                !primaryKey.isEmpty() && index.columns().containsAll(primaryKey));
     }
 
     static NavigableMap<byte[], Long> newCounts() {
@@ -59,6 +72,17 @@ public record IndexLayout(List<Index.Key> keys, List<Integer> positions) {
         int end = item.length - Integer.BYTES;
         return RowCodec.decode(
                 Arrays.copyOfRange(item, end - ByteBuffer.wrap(item).getInt(end), end));
+    }
+
+    /** Returns the key of an item's bucket, which is a prefix of the item. */
+    byte[] bucket(byte[] item) {
+        int end = item.length - Integer.BYTES;
+        return unique ? Arrays.copyOf(item, end - ByteBuffer.wrap(item).getInt(end) - 1) : item;
+    }
+
+    /** Returns the part of a span from one of its items on. */
+    Span rest(Span span, byte[] item) {
+        return new Span(item, span.to, bucket(item), span.isPoint);
     }
 
     private byte[] key(List<Object> values) {
@@ -88,7 +112,11 @@ public record IndexLayout(List<Index.Key> keys, List<Integer> positions) {
     private Span span(KeyRange range) {
         byte[] prefix = key(range.prefix());
         if (range.lower() == null && range.upper() == null) {
-            return new Span(prefix, append(prefix, AFTER));
+            return new Span(
+                    prefix,
+                    append(prefix, AFTER),
+                    prefix,
+                    unique && range.prefix().size() == keys.size());
         }
         boolean descending = keys.get(range.prefix().size()).descending();
         KeyRange.Bound first = descending ? range.upper() : range.lower();

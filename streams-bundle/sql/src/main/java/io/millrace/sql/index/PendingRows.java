@@ -31,7 +31,8 @@ public final class PendingRows {
         sorted.forEach((layout, items) -> items.merge(layout.item(row), weight, PendingRows::sum));
     }
 
-    private static Long sum(Long first, Long second) {
+    /** Returns null for 0, so that a merge removes the entry. */
+    static Long sum(Long first, Long second) {
         return first + second == 0 ? null : first + second;
     }
 

@@ -5,18 +5,19 @@ import io.millrace.sql.state.State;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 
 /**
  * The rows of a relation in the order of an index, and their recent changes. A read at earlier offsets takes the current
- * rows and undoes the changes since. For one thread.
+ * rows and undoes the changes since. Reads may run at once; any other call must run alone.
  */
 public record VersionedRows(State state, IndexLayout layout) {
 
     /** Beyond the ids of the source operators that share the state. */
     private static final int ID = -2;
 
-    /** The copies of each item. */
+    /** The copies of each item, in {@link Bucket buckets}. */
     private static final byte[] ROWS = State.group(ID, 0);
 
     /** By item, partition and offset, the copies that a record has added. */
@@ -38,13 +39,15 @@ public record VersionedRows(State state, IndexLayout layout) {
 
     /** Applies a change that precedes the offsets of all reads. */
     public void load(Object[] row, long weight) {
-        add(ROWS, layout.item(row), weight);
+        add(layout.item(row), weight);
     }
 
     public void change(Object[] row, long weight, int partition, long offset) {
         byte[] item = layout.item(row);
-        add(ROWS, item, weight);
-        add(CHANGES, change(item, partition, offset), weight);
+        add(item, weight);
+        byte[] change = change(item, partition, offset);
+        long count = count(state.get(CHANGES, change)) + weight;
+        state.put(CHANGES, change, count == 0 ? null : count == 1 ? ONE : SortBytes.ofTime(count));
         state.put(
                 byOffset(partition),
                 ByteBuffer.allocate(Long.BYTES + item.length)
@@ -62,9 +65,11 @@ public record VersionedRows(State state, IndexLayout layout) {
                 .array();
     }
 
-    private void add(byte[] group, byte[] item, long weight) {
-        long count = count(state.get(group, item)) + weight;
-        state.put(group, item, count == 0 ? null : count == 1 ? ONE : SortBytes.ofTime(count));
+    private void add(byte[] item, long weight) {
+        byte[] key = layout.bucket(item);
+        NavigableMap<byte[], Long> counts = Bucket.decode(key, state.get(ROWS, key));
+        counts.merge(item, weight, PendingRows::sum);
+        state.put(ROWS, key, Bucket.encode(key, counts));
     }
 
     private static long count(byte[] value) {
@@ -90,20 +95,10 @@ public record VersionedRows(State state, IndexLayout layout) {
 
     /** @param ends by partition; null if no change at or beyond them has been applied */
     public Page read(IndexLayout.Span span, List<Long> ends, int limit) {
-        NavigableMap<byte[], Long> counts = IndexLayout.newCounts();
-        byte[] to = span.to();
-        long bytes = 0;
-        for (State.Entry entry : state.scan(ROWS, span.from())) {
-            if (Arrays.compareUnsigned(entry.item(), to) >= 0) {
-                break;
-            } else if (counts.size() == limit || bytes > PAGE_BYTES) {
-                to = entry.item();
-                break;
-            }
-            counts.put(entry.item(), count(entry.value()));
-            bytes += entry.item().length;
-        }
-        for (State.Entry entry : ends == null ? List.<State.Entry>of() : state.scan(CHANGES, span.from())) {
+        Page current = readCurrent(span, limit);
+        NavigableMap<byte[], Long> counts = current.counts;
+        byte[] to = current.to;
+        for (State.Entry entry : ends == null ? List.<State.Entry>of() : state.range(CHANGES, span.from(), to)) {
             int length = entry.item().length - POSITION_BYTES;
             byte[] item = Arrays.copyOf(entry.item(), length);
             ByteBuffer position = ByteBuffer.wrap(entry.item(), length, POSITION_BYTES);
@@ -115,5 +110,25 @@ public record VersionedRows(State state, IndexLayout layout) {
             }
         }
         return new Page(counts, to);
+    }
+
+    private Page readCurrent(IndexLayout.Span span, int limit) {
+        NavigableMap<byte[], Long> counts = IndexLayout.newCounts();
+        long bytes = 0;
+        Iterable<State.Entry> buckets = span.isPoint()
+                ? List.of(new State.Entry(span.firstBucket(), state.lookup(ROWS, span.firstBucket())))
+                : state.range(ROWS, span.firstBucket(), span.to());
+        for (State.Entry bucket : buckets) {
+            Map<byte[], Long> items =
+                    Bucket.decode(bucket.item(), bucket.value()).tailMap(span.from());
+            for (Map.Entry<byte[], Long> item : items.entrySet()) {
+                if (counts.size() == limit || bytes > PAGE_BYTES) {
+                    return new Page(counts, item.getKey());
+                }
+                counts.put(item.getKey(), item.getValue());
+                bytes += item.getKey().length;
+            }
+        }
+        return new Page(counts, span.to());
     }
 }

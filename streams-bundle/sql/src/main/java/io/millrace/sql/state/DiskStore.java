@@ -103,10 +103,10 @@ final class DiskStore implements Store {
     }
 
     @Override
-    public List<State.Entry> page(byte[] group, byte[] from, int limit) {
+    public List<State.Entry> page(byte[] group, byte[] from, byte[] to, int limit) {
         List<State.Entry> page = new ArrayList<>();
-        // Without the bound, a seek would step over the tombstones of all later groups.
-        try (Slice end = new Slice(after(Store.key(group, State.FIRST)));
+        // Without the bound, a seek would step over the tombstones of all later items.
+        try (Slice end = new Slice(to == null ? after(Store.key(group, State.FIRST)) : Store.key(group, to));
                 ReadOptions reads = new ReadOptions().setIterateUpperBound(end);
                 RocksIterator items = database.newIterator(reads)) {
             for (items.seek(Store.key(group, from)); items.isValid(); items.next()) {

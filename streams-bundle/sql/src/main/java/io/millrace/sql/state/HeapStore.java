@@ -7,6 +7,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,12 @@ final class HeapStore implements Store {
         return items == null ? null : items.get(item);
     }
 
+    /** Leaves the recent group alone, so that threads may call it at once. */
+    byte[] lookup(byte[] group, byte[] item) {
+        SortedItems items = groups.get(new Key(group));
+        return items == null ? null : items.get(item);
+    }
+
     @Override
     public void put(byte[] group, byte[] item, byte[] value) {
         if (items(group) == null) {
@@ -75,9 +82,15 @@ final class HeapStore implements Store {
     }
 
     @Override
-    public List<State.Entry> page(byte[] group, byte[] from, int limit) {
-        SortedItems items = items(group);
-        return items == null ? List.of() : items.page(from, limit);
+    public List<State.Entry> page(byte[] group, byte[] from, byte[] to, int limit) {
+        SortedItems items = to == null ? items(group) : groups.get(new Key(group));
+        List<State.Entry> page = items == null ? List.of() : items.page(from, limit);
+        while (to != null
+                && !page.isEmpty()
+                && Arrays.compareUnsigned(page.getLast().item(), to) >= 0) {
+            page.removeLast();
+        }
+        return page;
     }
 
     @Override

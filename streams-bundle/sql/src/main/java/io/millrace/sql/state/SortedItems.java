@@ -113,12 +113,15 @@ final class SortedItems {
     private Leaf recent = first;
 
     private Leaf leafOf(byte[] item) {
+        // Read once, because concurrent readers replace it.
+        Leaf leaf = recent;
         if (leaves != null
-                && (Arrays.compareUnsigned(item, recent.bound) < 0
-                        || (recent.next != null && Arrays.compareUnsigned(item, recent.next.bound) >= 0))) {
-            recent = leaves.floorEntry(item).getValue();
+                && (Arrays.compareUnsigned(item, leaf.bound) < 0
+                        || (leaf.next != null && Arrays.compareUnsigned(item, leaf.next.bound) >= 0))) {
+            leaf = leaves.floorEntry(item).getValue();
+            recent = leaf;
         }
-        return recent;
+        return leaf;
     }
 
     boolean isEmpty() {

@@ -10,11 +10,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /**
  * Values by group and item, with the items of a group in the order of their unsigned bytes. It starts on the heap, and
- * moves to disk when the node's {@link StateSpace} is full. For one thread; arrays are never modified.
+ * moves to disk when the node's {@link StateSpace} is full. For one thread, except that calls of {@link #lookup} and
+ * {@link #range} may overlap with each other. Arrays are never modified.
  */
 public final class State implements CheckpointedStore, AutoCloseable {
 
@@ -114,9 +116,23 @@ public final class State implements CheckpointedStore, AutoCloseable {
 
     /** Iterates from an item on. Meanwhile, the caller may change other groups and the items that it has been given. */
     public Iterable<Entry> scan(byte[] group, byte[] from) {
+        return scan(group, from, null);
+    }
+
+    /** As {@link #get}, for one of several concurrent readers. */
+    public byte[] lookup(byte[] group, byte[] item) {
+        return store instanceof HeapStore heap ? heap.lookup(group, item) : store.get(group, item);
+    }
+
+    /** Iterates from an item on and before another. */
+    public Iterable<Entry> range(byte[] group, byte[] from, byte[] to) {
+        return scan(group, from, Objects.requireNonNull(to));
+    }
+
+    private Iterable<Entry> scan(byte[] group, byte[] from, byte[] to) {
         return () -> new Iterator<>() {
             private int limit = 2;
-            private List<Entry> page = store.page(group, from, limit);
+            private List<Entry> page = store.page(group, from, to, limit);
             private int index;
 
             @Override
@@ -124,7 +140,7 @@ public final class State implements CheckpointedStore, AutoCloseable {
                 if (index == limit) {
                     byte[] last = page.getLast().item();
                     limit = Math.min(MAX_PAGE, limit * 8);
-                    page = store.page(group, Arrays.copyOf(last, last.length + 1), limit);
+                    page = store.page(group, Arrays.copyOf(last, last.length + 1), to, limit);
                     index = 0;
                 }
                 return index < page.size();

@@ -14,8 +14,12 @@ interface Store extends AutoCloseable {
     /** @param value null deletes the item */
     void put(byte[] group, byte[] item, byte[] value);
 
-    /** Returns the first items of a group, starting at {@code from}. */
-    List<State.Entry> page(byte[] group, byte[] from, int limit);
+    /**
+     * Returns the first items of a group, starting at {@code from}.
+     *
+     * @param to the first item to leave out, or null. With one, threads may call this at once while none does anything else
+     */
+    List<State.Entry> page(byte[] group, byte[] from, byte[] to, int limit);
 
     /** An estimate of the number of items. */
     long size();

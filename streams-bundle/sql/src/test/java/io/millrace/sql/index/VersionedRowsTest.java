@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -43,12 +42,13 @@ class VersionedRowsTest {
     @ValueSource(longs = {1000, Long.MAX_VALUE})
     void aReadReturnsTheRowsAtItsOffsetsInOrderWhileChangesArriveAndHistoryIsForgotten(
             long heapBytes, @TempDir Path directory) {
-        for (int round = 0; round < 8; round++) {
+        for (int round = 0; round < 16; round++) {
             IndexLayout layout = new IndexLayout(
                     List.of(
                             new Index.Key("a", round % 2 == 0, round % 4 < 2),
-                            new Index.Key("b", round < 4, random.nextBoolean())),
-                    List.of(0, 1));
+                            new Index.Key("b", round % 8 < 4, random.nextBoolean())),
+                    List.of(0, 1),
+                    round >= 8);
             try (State state = new State(new StateSpace(directory, heapBytes), null)) {
                 simulate(new VersionedRows(state, layout));
             }
@@ -102,8 +102,10 @@ class VersionedRowsTest {
         }
         if (!rows.state().isOnDisk()) {
             assertThat(rows.state().size())
-                    .isEqualTo(Set.copyOf(rowsAt(log, Collections.nCopies(PARTITIONS, Long.MAX_VALUE)))
-                            .size());
+                    .isEqualTo(rowsAt(log, Collections.nCopies(PARTITIONS, Long.MAX_VALUE)).stream()
+                            .map(row -> rows.layout().unique() ? row.subList(0, 2) : row)
+                            .distinct()
+                            .count());
         }
     }
 

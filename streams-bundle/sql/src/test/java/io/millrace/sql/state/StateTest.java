@@ -13,6 +13,7 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,28 @@ class StateTest {
                         .extracting(entry -> SortBytes.time(entry.item()))
                         .isEqualTo(even);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1000, Long.MAX_VALUE})
+    void concurrentReadersGetTheirOwnItems(long heapBytes) {
+        int items = 1000;
+        List<byte[]> groups = List.of(GROUP, State.group(2, 0));
+        try (State state = new State(new StateSpace(directory, heapBytes), null)) {
+            for (byte[] group : groups) {
+                LongStream.range(0, items).forEach(number -> state.put(group, SortBytes.ofTime(number), group));
+            }
+
+            IntStream.range(0, 20 * items).parallel().forEach(read -> {
+                byte[] group = groups.get(read % 2);
+                long from = read * 337L % (items - 3);
+                assertThat(state.lookup(group, SortBytes.ofTime(from))).isEqualTo(group);
+                assertThat(state.range(group, SortBytes.ofTime(from), SortBytes.ofTime(from + 3)))
+                        .allMatch(entry -> Arrays.equals(entry.value(), group))
+                        .extracting(entry -> SortBytes.time(entry.item()))
+                        .containsExactly(from, from + 1, from + 2);
+            });
         }
     }
 
