@@ -162,6 +162,9 @@ final class Secure implements Callable<Integer> {
         Map<String, String> existing =
                 Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
         Map<String, String> additions = securitySettings();
+        if (!existing.containsKey("sql.authentication")) {
+            additions.put("sql.authentication", "auto");
+        }
         if (node != null) {
             NodeConfigDirectory.addresses(node).forEach((key, value) -> {
                 if (!existing.containsKey(key)) {

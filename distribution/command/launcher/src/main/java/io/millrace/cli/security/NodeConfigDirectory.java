@@ -22,6 +22,7 @@ public final class NodeConfigDirectory {
             "http.encrypt",
             "connections.max.reauth.ms",
             "sasl.",
+            "sql.authentication",
             "cluster.ssl.names");
 
     private static final String SETTINGS = "millrace.properties";

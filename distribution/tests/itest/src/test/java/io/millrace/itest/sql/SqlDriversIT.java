@@ -117,6 +117,12 @@ class SqlDriversIT {
                         "-c\\d+",
                         "-c\\d+ kinds"))
                 .contains("admin=arwdD/admin");
+        assertThat(run(
+                        PORT,
+                        "python-sql-clients",
+                        "-c",
+                        "import psycopg; print(psycopg.connect(channel_binding='require').info.user)"))
+                .contains(USER);
         for (String protocol : List.of("simple", "prepared")) {
             assertThat(run(PORT, "pgbench", "-n", "-S", "-c2", "-t10", "-M", protocol))
                     .contains("actually processed: 20/20");
