@@ -73,6 +73,7 @@ def psycopg_3():
 async def asyncpg_pool():
     async with asyncpg.create_pool(min_size=1, server_settings={"search_path": "shop, public"}) as pool:
         print(await pool.fetch(KINDS))
+        print(await pool.fetch('SELECT $1::"char" AS empty, $2::"char" AS letter', b"\0", b"r"))
         print(await pool.fetch("SELECT id FROM orders WHERE id = ANY($1) AND customer = $2 ORDER BY 1", [1, 3], "Ann"))
         async with pool.acquire() as connection, connection.transaction():
             print([row["id"] async for row in connection.cursor("SELECT id FROM orders ORDER BY id", prefetch=2)])
@@ -106,6 +107,7 @@ async def sqlalchemy_asyncpg():
     engine = create_async_engine("postgresql+asyncpg://")
     async with engine.connect() as connection:
         print((await connection.execute(sa.text(KINDS))).all())
+        await connection.run_sync(reflect)
     await engine.dispose()
 
 

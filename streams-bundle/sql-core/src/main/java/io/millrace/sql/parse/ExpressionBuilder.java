@@ -152,7 +152,12 @@ final class ExpressionBuilder {
         int position = Tokens.position(context.op);
         return context.quantified() != null
                 ? quantified(left, operator, context.quantified(), position)
-                : new Operation(operator, position, left, predicate(context.predicate(1)));
+                : new Operation(
+                        operator,
+                        position,
+                        left,
+                        CatalogLetter.comparedWith(left, context.predicate(1))
+                                .orElseGet(() -> predicate(context.predicate(1))));
     }
 
     private Expression quantified(Expression left, String operator, QuantifiedContext context, int position) {

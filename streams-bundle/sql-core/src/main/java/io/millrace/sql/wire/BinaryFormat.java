@@ -44,7 +44,8 @@ final class BinaryFormat {
             case FLOAT4 -> out.putFloat((Float) value).array();
             case FLOAT8 -> out.putDouble((Double) value).array();
             case NUMERIC -> encodeNumeric((BigDecimal) value);
-            case TEXT, VARCHAR, NAME, CHAR, JSON, UNKNOWN -> ((String) value).getBytes(UTF_8);
+            case CHAR -> value.equals("") ? new byte[1] : ((String) value).getBytes(UTF_8);
+            case TEXT, VARCHAR, NAME, JSON, UNKNOWN -> ((String) value).getBytes(UTF_8);
             case JSONB -> ((char) JSONB_VERSION + value.toString()).getBytes(UTF_8);
             case BYTEA -> ((Bytes) value).value();
             case UUID ->
@@ -171,6 +172,10 @@ final class BinaryFormat {
                 yield new Interval(in.getInt(), days, micros);
             }
             default -> {
+                if (type.is(Kind.CHAR) && in.remaining() == 1 && in.get(in.position()) == 0) {
+                    in.get();
+                    yield "";
+                }
                 if (type.is(Kind.JSONB) && in.get() != JSONB_VERSION) {
                     throw invalid(type);
                 }
