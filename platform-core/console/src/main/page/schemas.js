@@ -61,13 +61,15 @@ export class Subject extends View {
   constructor(name, selected) {
     super();
     this.#name = name;
-    const fetchVersion = number => get(path('subjects', name, 'versions', number));
+    // A browser would resolve the path segments . and .., so the subject is qualified with the default context.
+    const subject = `:.:${name}`;
+    const fetchVersion = number => get(path('subjects', subject, 'versions', number));
     this.watch(async () => {
-      const numbers = await get(path('subjects', name, 'versions'));
+      const numbers = await get(path('subjects', subject, 'versions'));
       const number = Number(selected ?? numbers.at(-1));
       const earlier = numbers.findLast(other => other < number);
       const [version, previous, config] = await Promise.all([
-        fetchVersion(number), earlier && fetchVersion(earlier), get(`${path('config', name)}?defaultToGlobal=true`)]);
+        fetchVersion(number), earlier && fetchVersion(earlier), get(`${path('config', subject)}?defaultToGlobal=true`)]);
       const lines = diffLines(schemaText(previous ?? version), schemaText(version));
       this.#loaded = {numbers, version, previous, lines, level: config.compatibilityLevel};
     }, POLL_INTERVAL_MS);

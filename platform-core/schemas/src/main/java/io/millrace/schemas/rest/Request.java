@@ -22,6 +22,13 @@ import java.util.stream.Stream;
 /** The parts of a request. Each accessor throws a {@link RegistryException} if its part is malformed. */
 record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions permissions) {
 
+    Request {
+        // A subject may be qualified with the default context. Only so can a browser name the subjects "." and "..".
+        variables = variables.stream()
+                .map(text -> text.startsWith(":.:") ? text.substring(3) : text)
+                .toList();
+    }
+
     /** Returns the path's subject, after checking that the caller may use it. */
     String subject(Operation operation) {
         String subject = variables.getFirst();

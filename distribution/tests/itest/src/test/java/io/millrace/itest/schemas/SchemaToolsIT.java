@@ -145,6 +145,11 @@ class SchemaToolsIT {
                             .asText())
                     .isEqualTo("-   optional int32 a = 1;,+   optional int64 a = 1;");
             browser.inspect("schema-difference");
+
+            registry.register(":.:..", "PROTOBUF", "message Dots {}");
+            browser.click("Schemas");
+            browser.click("..");
+            browser.awaitText("message Dots");
         }
     }
 
