@@ -117,7 +117,14 @@ final class RestJobRegistry implements BuiltInJobs {
 
     private void publish(String name, byte[] json) {
         if (cluster != null && cluster.isShared()) {
-            cluster.put(KIND, name, json);
+            try {
+                cluster.put(KIND, name, json);
+            } catch (IllegalArgumentException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                // The broker's exceptions are of its private classes, which no caller can tell from a bug.
+                throw new HttpError(503, "cannot store the change of job " + name + ": " + e.getMessage());
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class RestJobRegistryTest {
         private final Map<String, byte[]> others = new TreeMap<>();
         private List<ClusterNode> nodes = List.of();
         private boolean shared = true;
+        private boolean hasQuorum = true;
 
         @Override
         public boolean isShared() {
@@ -50,7 +52,9 @@ class RestJobRegistryTest {
 
         @Override
         public void put(String kind, String name, byte[] value) {
-            if (!kind.equals("job")) {
+            if (!hasQuorum) {
+                throw new NotControllerException("no majority");
+            } else if (!kind.equals("job")) {
                 others.put(name, value);
             } else if (value == null) {
                 values.remove(name);
@@ -143,6 +147,19 @@ class RestJobRegistryTest {
         assertThat(second.all()).containsExactly(COUNTS);
         assertThat(second.stored()).containsExactly(COUNTS);
         assertThat(first.all()).containsExactly(COUNTS);
+    }
+
+    @Test
+    void withoutAQuorumAChangeFailsAsUnavailableAndLeavesTheJobs() throws IOException {
+        Node node = new Node("first");
+        node.registry.create(COUNTS);
+        cluster.hasQuorum = false;
+
+        assertThatThrownBy(() -> node.registry.create(new JobSpec("other", "WordCount", Map.of())))
+                .hasFieldOrPropertyWithValue("status", 503)
+                .hasMessageContainingAll("job other", "no majority");
+        assertThatThrownBy(() -> node.registry.delete(COUNTS.name())).hasFieldOrPropertyWithValue("status", 503);
+        assertThat(node.all()).containsExactly(COUNTS);
     }
 
     @Test
