@@ -53,7 +53,7 @@ class RisingWaveIT {
     private static final String DIGEST = "ab0b800b484e113ea220e61bb26d696e29d301d26a464abf0d97a232f85f8677";
 
     private static final Map<String, Integer> EXPECTED =
-            Map.of("files", 128, "right", 659, "as PostgreSQL", 11, "rejected", 549, "rejected as bad rows", 4);
+            Map.of("files", 128, "right", 691, "as PostgreSQL", 12, "rejected", 516, "rejected as bad rows", 4);
 
     /** Indexes, and the settings of RisingWave's planner and runtime, change no result. */
     private static final Pattern IGNORED = Pattern.compile(
