@@ -107,6 +107,7 @@ class SqlClusterIT {
             first.sql.run("CREATE INDEX ON shop.orders (customer)");
             ledger = new SqlLedger(shop, last.sql, last.sqlPort, 3);
             last.sql.run("CREATE MATERIALIZED VIEW top WITH (partitions = 6) AS " + SqlShop.TOP);
+            SqlExpiry expiry = SqlExpiry.create(last.sql);
             SqlViews views = new SqlViews(shop.reports, "CREATE TABLE .*|.*partitions = [23].*");
             views.create(nodes.get(1).sql);
             views.change(first.sql);
@@ -123,10 +124,12 @@ class SqlClusterIT {
                 return null;
             });
             views.change(last.sql);
+            expiry.addRowsThatAreAboutToEnterAndLeave();
             first.process.kill();
             changes.get();
             views.change(last.sql);
             assertExact(shop, views, last.sql);
+            expiry.awaitAndDrop();
 
             ledger.awaitReaders(last.process);
             ledger.run(random, 30);

@@ -71,7 +71,10 @@ class SqlSecurityIT {
                 assertThat(admin.run("SELECT id FROM salaries WHERE id = 0")).containsExactly("0");
                 String richest = "SELECT max(total) FROM revenue WHERE total > 0";
                 assertThat(ann.run(richest)).isEqualTo(admin.run(richest));
+                SqlExpiry expiry = SqlExpiry.create(admin);
+                expiry.addRowsThatAreAboutToEnterAndLeave();
                 checkDenials(ann, shop);
+                expiry.awaitAndDrop();
                 assertThat(node.send("ann", "POST", "/sql", "{\"sql\": \"TABLE salaries\"}")
                                 .body())
                         .contains(DENIED);
