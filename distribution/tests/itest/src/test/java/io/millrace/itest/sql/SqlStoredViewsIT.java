@@ -24,10 +24,7 @@ class SqlStoredViewsIT {
 
     @Test
     void everyOperatorContinuesWithItsState(@TempDir Path directory) throws Exception {
-        Path data = Files.createDirectory(directory.resolve("data"));
-        List<String> unpack =
-                List.of("tar", "-xzf", "src/test/resources/data/sql-88073247.tar.gz", "-C", data.toString());
-        assertThat(Result.of(SqlConnection.LIMIT, unpack, Map.of()).exitCode()).isZero();
+        Path data = unpack("sql-88073247.tar.gz", directory);
         int port = Millrace.freePort();
         try (EmbeddedPostgres server = EmbeddedPostgres.start(directory.resolve("postgres"));
                 SqlConnection postgres = SqlConnection.to(server, "postgres");
@@ -42,5 +39,36 @@ class SqlStoredViewsIT {
                 views.assertExact(sql);
             }
         }
+    }
+
+    /** The archive is of commit 7fb91bc7, after {@code sql-alterations.sql}. Bill 2 fell due after the node had stopped. */
+    @Test
+    @Tag(Suite.E2E)
+    void indexesClocksAndReplacedRenamedOrPausedObjectsContinue(@TempDir Path directory) throws Exception {
+        int port = Millrace.freePort();
+        try (Millrace node = Millrace.start(
+                        unpack("sql-7fb91bc7.tar.gz", directory), "--set", "sql.listen=127.0.0.1:" + port);
+                SqlConnection sql = SqlConnection.to(node, port)) {
+            assertThat(sql.run("SHOW MATERIALIZED VIEWS")).anyMatch(row -> row.startsWith("paused|PAUSED"));
+            assertThat(sql.run("TABLE paused")).containsExactly("3");
+            sql.run("ALTER MATERIALIZED VIEW paused RESUME; FLUSH");
+            sql.run("UPDATE bills SET cents = 110 WHERE id = 1; FLUSH");
+            sql.run("INSERT INTO reminders VALUES (1), (3); FLUSH");
+
+            assertThat(sql.run("TABLE paused")).containsExactly("4");
+            assertThat(sql.run("SELECT * FROM totals, largest")).containsExactly("a|130|130", "b|120|130");
+            assertThat(sql.run("TABLE overdue")).containsExactly("1", "2");
+            assertThat(sql.run("TABLE reminded")).containsExactly("1|10", "1|110", "3|40");
+            String large = "SELECT id FROM bills WHERE cents > 50";
+            assertThat(sql.run(large)).containsExactly("1", "4");
+            assertThat(sql.run("EXPLAIN " + large)).anyMatch(line -> line.contains("by_cents"));
+        }
+    }
+
+    private static Path unpack(String archive, Path directory) throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        List<String> unpack = List.of("tar", "-xzf", "src/test/resources/data/" + archive, "-C", data.toString());
+        assertThat(Result.of(SqlConnection.LIMIT, unpack, Map.of()).exitCode()).isZero();
+        return data;
     }
 }
