@@ -39,9 +39,13 @@ final class OtherSyntax {
                             + "|NOTIFY|REASSIGN OWNED|REFRESH MATERIALIZED VIEW|REINDEX|REVOKE|SECURITY LABEL|VACUUM)",
                     "$1"),
             new Rule("^(CREATE|ALTER|DROP) (?:OR REPLACE )?»?(" + OBJECTS + ")", "$1 $2"),
+            new Rule("^CREATE OR REPLACE »(SINK|SOURCE|TABLE|INDEX)", "CREATE OR REPLACE $1"),
+            new Rule(
+                    "^ALTER SOURCE " + NAME + "(?:ADD|DROP|REFRESH) TABLE " + NAME + "»,",
+                    "ALTER SOURCE with several tables"),
             new Rule("^ALTER »INDEX", "ALTER INDEX"),
             new Rule(
-                    "^ALTER (TABLE|VIEW|MATERIALIZED VIEW) (?:IF EXISTS )?(?:»ONLY )?" + NAME
+                    "^ALTER (TABLE|VIEW|MATERIALIZED VIEW|SINK|SOURCE(?= \\S+ »)) (?:IF EXISTS )?(?:»ONLY )?" + NAME
                             + "»?(ADD|ALTER|ATTACH|CLUSTER|DETACH|DISABLE|DROP|ENABLE|FORCE|INHERIT|OWNER|REPLICA|RESET|SET|VALIDATE)",
                     "ALTER $1 ... $2"),
             new Rule("^ALTER .* RENAME »(?:COLUMN|CONSTRAINT|\\S+ TO)", "renaming a column or constraint"),

@@ -233,7 +233,8 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
     private Optional<String> connectorFailure(CatalogEntry source) {
         String state = resources.rest.connectorStatus(source.workerName()).state();
         return Set.of("FAILED", "PAUSED", "STOPPED", "MISSING").contains(state)
-                ? Optional.of("its connector " + source.workerName() + " is " + state)
+                ? Optional.of("its connector " + source.workerName() + " is " + state
+                        + (source.isPaused() ? "; run ALTER SOURCE " + source.name() + " RESUME" : ""))
                 : Optional.empty();
     }
 

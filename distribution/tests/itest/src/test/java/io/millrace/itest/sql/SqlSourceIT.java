@@ -90,6 +90,10 @@ class SqlSourceIT {
         sql.assertFails("ALTER SOURCE db ADD TABLE orders", "42P07");
         sql.assertFails("ALTER SOURCE db ADD TABLE nothing", "42P01");
         sql.assertFails("ALTER SOURCE db SET (history = '7')", "22023");
+        sql.assertFails("ALTER SOURCE db ADD TABLE a, b", "0A000");
+        sql.assertFails("ALTER SOURCE db RESET (history)", "0A000");
+        sql.assertFails("ALTER SINK regions SET (wait = false)", "0A000");
+        sql.assertFails("CREATE OR REPLACE SINK regions FROM db.orders INTO TOPIC 'other'", "0A000");
         sql.run("CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM db.orders");
         sql.assertFails("ALTER SOURCE db DROP TABLE orders", "2BP01");
         sql.run("ALTER SOURCE db DROP TABLE orders CASCADE");
