@@ -30,6 +30,11 @@ public interface Backend extends AutoCloseable {
         return relation;
     }
 
+    /** Whether a column has got another type since the relation was found. */
+    default boolean hasOtherTypes(Relation relation) {
+        return false;
+    }
+
     /** Called before the scans of a plan, so that they can read one snapshot. */
     default void beginScans(Set<RelationName> scanned, Execution execution) {}
 

@@ -155,7 +155,32 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
         };
     }
 
+    /** A view may be rebuilt while the query waits for its snapshot. The old types would round its values. */
     private Result query(Statement.Select select) {
+        Result result = start(select);
+        while (closeIfOutdated(result.cursor())) {
+            cancellation.check();
+            relations.clear();
+            result = start(select);
+        }
+        return result;
+    }
+
+    private boolean closeIfOutdated(Cursor rows) {
+        boolean outdated = true;
+        try {
+            outdated = relations.values().stream()
+                    .anyMatch(found ->
+                            found.filter(session.backend::hasOtherTypes).isPresent());
+            return outdated;
+        } finally {
+            if (outdated) {
+                rows.close();
+            }
+        }
+    }
+
+    private Result start(Statement.Select select) {
         KeyLookup lookup = session.lookups.plan(select);
         KeyRange range = lookup != null && lookup.relation().equals(binder.relation(lookup.table()))
                 ? lookup.range(parameters, zone())
@@ -166,7 +191,7 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
         }
         BoundQuery query = binder.query(select.query());
         session.lookups.put(select, KeyLookup.of(select.query(), query.columns(), binder::relation, session.backend));
-        return Result.rows(query.columns(), run(query.plan()));
+        return Result.rows(query.columns(), open(query.plan()));
     }
 
     private Result command(Statement statement) {
@@ -234,6 +259,15 @@ final class StatementRun implements Execution, SessionInfo, AutoCloseable {
 
     @Override
     public Cursor run(Plan plan) {
+        Cursor rows = open(plan);
+        if (closeIfOutdated(rows)) {
+            throw SqlState.SERIALIZATION_FAILURE.error(
+                    "a column has got another type during the statement; run it again");
+        }
+        return rows;
+    }
+
+    private Cursor open(Plan plan) {
         Set<RelationName> scanned = new HashSet<>();
         Plans.visit(plan, node -> {
             if (node instanceof Plan.Scan scan && !scan.relation().isSystem()) {

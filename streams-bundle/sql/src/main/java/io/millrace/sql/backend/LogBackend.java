@@ -112,6 +112,19 @@ final class LogBackend implements Backend {
     }
 
     @Override
+    public boolean hasOtherTypes(Relation relation) {
+        List<Column> present = reporting(resources.catalog::read)
+                .member(relation.name())
+                .map(member -> member.relation().columns())
+                .orElse(List.of());
+        return !present.equals(relation.columns())
+                && present.stream()
+                        .anyMatch(now -> relation.columns().stream()
+                                .anyMatch(old -> old.name().equals(now.name())
+                                        && (!old.type().equals(now.type()) || (now.nullable() && !old.nullable()))));
+    }
+
+    @Override
     public void beginScans(Set<RelationName> scanned, Execution execution) {
         if (scanned.isEmpty()) {
             return;

@@ -167,8 +167,8 @@ record ReadSnapshot(Resources resources, Execution execution) {
                         .flatMap(format -> resources.tables.find(format.topic()).stream())
                         .anyMatch(table -> table.phase() == SourceTable.Phase.STOPPED)
                 || upstream.stream()
-                        .anyMatch(entry -> ObjectStatus.read(
-                                        resources, catalog.current(entry).orElse(entry))
-                                .isStopped());
+                        .map(entry -> catalog.current(entry).orElse(entry))
+                        .filter(entry -> !resources.rebuilds.isUnderWay(catalog, entry))
+                        .anyMatch(entry -> ObjectStatus.read(resources, entry).isStopped());
     }
 }

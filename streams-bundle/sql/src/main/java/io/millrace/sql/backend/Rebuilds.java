@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +90,7 @@ final class Rebuilds {
             try {
                 Catalog catalog = resources.catalog.read();
                 catalog.current(view)
-                        .filter(current -> isDue(catalog, current))
+                        .filter(current -> hasWiderInputs(catalog, current, SourceTable.Phase.CURRENT::equals))
                         .ifPresent(current -> store(catalog, replanned(catalog, current)));
                 refusals.remove(view.id());
             } catch (SqlException e) {
@@ -120,11 +121,19 @@ final class Rebuilds {
                 .forEach(swaps::advance);
     }
 
-    private boolean isDue(Catalog catalog, CatalogEntry view) {
+    /** Whether the view's job waits only to be replaced by one with wider columns. */
+    boolean isUnderWay(Catalog catalog, CatalogEntry view) {
+        return view.dataflow() != null
+                && !view.isPaused()
+                && !refusals.containsKey(view.id())
+                && (isPending(view) || hasWiderInputs(catalog, view, phase -> phase != SourceTable.Phase.STOPPED));
+    }
+
+    private boolean hasWiderInputs(Catalog catalog, CatalogEntry view, Predicate<SourceTable.Phase> phases) {
         if (!view.dataflow().isTransactional()
                 || !view.dataflow().topics().stream()
                         .flatMap(topic -> resources.tables.find(topic).stream())
-                        .allMatch(table -> table.phase() == SourceTable.Phase.CURRENT)) {
+                        .allMatch(table -> phases.test(table.phase()))) {
             return false;
         }
         List<List<Column>> changed = new Replanner(resources, catalog, view).changedColumns();

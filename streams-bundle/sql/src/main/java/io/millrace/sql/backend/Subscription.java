@@ -10,6 +10,7 @@ import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.type.Column;
+import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.Values;
@@ -108,14 +109,24 @@ final class Subscription implements Cursor {
                 add(row, 1);
             }
         }
-        while (inBatch && changes.isEmpty()) {
-            if (index < parts.size()) {
-                index += scan.read(parts.get(index), ends.get(index)) ? 0 : 1;
-            } else {
-                endBatch();
+        try {
+            while (inBatch && changes.isEmpty()) {
+                if (index < parts.size()) {
+                    index += scan.read(parts.get(index), ends.get(index)) ? 0 : 1;
+                } else {
+                    endBatch();
+                }
             }
+        } catch (SqlException e) {
+            boolean misfit =
+                    e.state() == SqlState.DATATYPE_MISMATCH || e.state() == SqlState.NUMERIC_VALUE_OUT_OF_RANGE;
+            throw misfit && followsEpochs ? subscribedColumns().change().orElse(e) : e;
         }
         return !changes.isEmpty();
+    }
+
+    private SubscribedColumns subscribedColumns() {
+        return new SubscribedColumns(scan.target, LogBackend.reporting(resources.catalog::read));
     }
 
     private void endBatch() {
@@ -141,6 +152,10 @@ final class Subscription implements Cursor {
             check();
             List<Long> next = LogBackend.reporting(() -> followsEpochs ? awaitEpoch() : awaitRecords());
             if (scan.followSchema(next.getFirst()) && isLater(next)) {
+                if (followsEpochs && scan.target.format().own()) {
+                    // The catalog has the types of a rebuilt view before the topic has its rows.
+                    scan.use(subscribedColumns().widened());
+                }
                 ends = next;
                 index = 0;
                 inBatch = true;

@@ -49,6 +49,7 @@ final class TopicScan implements Cursor {
     private final Context context;
     private final List<Part> parts = new ArrayList<>();
     private Receiver changes = (_, _) -> {};
+    private List<Column> columns;
     private Object[] appended;
     private boolean skipping;
     private int index;
@@ -59,6 +60,7 @@ final class TopicScan implements Cursor {
     TopicScan(
             Resources resources, Permissions permissions, Target target, List<ScanBound> bounds, Execution execution) {
         this.target = target;
+        this.columns = target.columns;
         this.resources = resources;
         this.format = target.format;
         this.range = ScanRange.of(format, bounds);
@@ -120,7 +122,15 @@ final class TopicScan implements Cursor {
         SchemaGuard guard = !isDatabaseTable
                 ? null
                 : table == null ? new SchemaGuard(target.name) : table.guard(target.name, false);
-        return new RecordDecoder(format, target.columns, partition, registry, guard);
+        return new RecordDecoder(format, columns, partition, registry, guard);
+    }
+
+    /** Reads further records with these types. */
+    void use(List<Column> widened) {
+        if (!widened.equals(columns)) {
+            columns = widened;
+            parts.forEach(part -> part.source.use(decoder(part.number)));
+        }
     }
 
     /** Applies the schema changes of a database's table, and fails if one stops this reader. Returns whether it may stop at the offset. */
