@@ -31,6 +31,15 @@ record EnumOrder(Binding binding) {
                         && !type.labels().contains(text));
     }
 
+    /** PostgreSQL rejects such a comparison. Here it is valid, because an enum is also text. */
+    void warnOfUnknownLabels(List<Expr> compared) {
+        SqlType type = commonType(compared);
+        if (type != null && hasOtherText(compared, type)) {
+            binding.session.notice((binding.views.isEmpty() ? "the query" : "view \"" + binding.views.peek() + "\"")
+                    + " compares an enum with text that is none of its labels " + type.labels());
+        }
+    }
+
     Expr position(Expr label, SqlType type) {
         return binding.functions.call("enum_position", List.of(labels(type), label));
     }

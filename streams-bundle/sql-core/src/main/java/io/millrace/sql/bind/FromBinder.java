@@ -119,6 +119,11 @@ final class FromBinder {
             }
             return plan;
         } catch (SqlException e) {
+            if (e.state() == SqlState.UNDEFINED_COLUMN && binding.views.size() == 1) {
+                throw e.state()
+                        .error("view \"" + view.name()
+                                + "\" reads a column that was dropped or replaced; create it again: " + e.getMessage());
+            }
             // The position is one in the view's text.
             throw e.withoutPosition();
         } finally {

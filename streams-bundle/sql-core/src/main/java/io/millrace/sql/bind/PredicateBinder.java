@@ -81,6 +81,7 @@ final class PredicateBinder {
         SqlType common = Typing.commonType(types);
         List<Expr> terms = new ArrayList<>();
         if (constants.size() > 1 && Typing.allImplicit(types, common) && !common.array()) {
+            expressions.binding.enums.warnOfUnknownLabels(Exprs.concat(List.of(left), constants));
             SqlType type = Typing.comparisonType("=", left.type(), common);
             terms.add(new Call(
                     Expr.IN,

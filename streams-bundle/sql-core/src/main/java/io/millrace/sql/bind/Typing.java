@@ -169,6 +169,7 @@ final class Typing {
         if (labelled != null && function.matches("[<>]=?")) {
             return compare(function, binding.enums.position(left, labelled), binding.enums.position(right, labelled));
         }
+        binding.enums.warnOfUnknownLabels(List.of(left, right));
         SqlType type = comparisonType(function.equals(Expr.IS_DISTINCT) ? "=" : function, left.type(), right.type());
         return new Call(function, SqlType.BOOL, operand(left, type), operand(right, type));
     }

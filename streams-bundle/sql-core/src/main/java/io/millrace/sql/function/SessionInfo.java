@@ -40,5 +40,7 @@ public interface SessionInfo {
     /** Cancels the statement of a session, or ends the session. Returns false if there is no such session. */
     boolean stopSession(long processId, boolean terminate);
 
+    void notice(String text);
+
     CatalogInfo catalog();
 }

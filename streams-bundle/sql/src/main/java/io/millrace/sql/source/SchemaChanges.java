@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -134,19 +135,22 @@ public record SchemaChanges(Map<String, Set<String>> readers, LongSupplier posit
                 .filter(field -> table.layout().field(field.number()).isEmpty())
                 .forEach(field -> added.put(field.number(), field.initial()));
         Map<String, SourceTable.View> views = new TreeMap<>();
+        Predicate<String> isTaken = name -> same
+                && now.field(old.numbers().get(name))
+                        .filter(field -> field.number() != numbers.get(name))
+                        .isPresent();
         readers.forEach((view, columns) -> {
             SourceTable.View known = old.views()
                     .getOrDefault(view, new SourceTable.View(table.layout().columnNames(), null));
+            // A plain view has no plan that says what it reads, so it loses the name, as with a dropped column.
+            List<String> visible = columns.isEmpty()
+                    ? known.columns().stream().filter(isTaken.negate()).toList()
+                    : known.columns();
             views.put(
                     view,
-                    columns.stream()
-                            .filter(name -> same
-                                    && now.field(old.numbers().get(name))
-                                            .filter(field -> field.number() != numbers.get(name))
-                                            .isPresent())
-                            .findFirst()
-                            .map(name -> new SourceTable.View(known.columns(), name))
-                            .orElse(known));
+                    new SourceTable.View(
+                            visible,
+                            columns.stream().filter(isTaken).findFirst().orElse(known.conflict())));
         });
         return new SourceTable.Past(
                 Stream.concat(old.names().stream(), Stream.of(now.name()))
