@@ -1,11 +1,11 @@
 package io.millrace.cdc;
 
-import io.debezium.connector.postgresql.PostgresConnectorTask;
 import io.millrace.cdc.owned.OwnedCapture;
 import io.millrace.cdc.stream.LowLatencyTask;
 import io.millrace.cdc.stream.TableTopics;
 import io.millrace.cdc.type.ColumnConverter;
 import io.millrace.cdc.type.RowRecords;
+import io.millrace.cdc.type.TypeRegistryConnections;
 import io.millrace.database.plugin.Drivers;
 import io.millrace.database.sql.Sql;
 import java.sql.SQLException;
@@ -46,7 +46,7 @@ public final class CdcSourceTask extends SourceTask {
     /** What came last; null if nothing has. */
     private SourceRecord latest;
     // Set by the polling thread, read by those that commit and stop.
-    private volatile PostgresConnectorTask debezium = new LowLatencyTask(this::checkHistory);
+    private volatile LowLatencyTask debezium = new LowLatencyTask(this::checkHistory);
     private volatile RunningCapture running;
     private volatile AddedRows added;
     /** Null unless a SQL source owns the connector. */
@@ -58,6 +58,7 @@ public final class CdcSourceTask extends SourceTask {
     @Override
     public void start(Map<String, String> given) {
         properties = new HashMap<>(given);
+        TypeRegistryConnections.addTo(properties);
         String url = properties.remove(CaptureConfig.URL);
         if (url != null) {
             CaptureConfig.connection(url).forEach(properties::putIfAbsent);
@@ -127,6 +128,9 @@ public final class CdcSourceTask extends SourceTask {
         Preparation.Prepared begins = prepared;
         // Debezium reads its position again after an interruption.
         debezium.initialize(TaskContexts.withMappedOffsets(context, stored -> committed && !(begins.again() && begins.stored().offset().equals(stored)) ? stored : begins.position().offset()));
+        if (owner != null) {
+            debezium.onRelationMessage(owner::received);
+        }
         begun = true;
         ColumnConverter.start(prepared.debezium(), () -> debezium.start(prepared.debezium()));
         running.setDebeziumTask(debezium);

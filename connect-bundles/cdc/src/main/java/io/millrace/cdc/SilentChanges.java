@@ -1,5 +1,6 @@
 package io.millrace.cdc;
 
+import io.millrace.database.postgres.AttachedPartition;
 import io.millrace.database.postgres.PostgresServer;
 import io.millrace.database.postgres.PostgresTable;
 import io.millrace.database.postgres.PostgresTables;
@@ -173,7 +174,7 @@ final class SilentChanges {
                                             + " was replaced by another table of the same name"));
         }
         for (PostgresTable leaf : table.partitioned() ? all.leaves(table) : List.<PostgresTable>of()) {
-            if (!before.oids().contains(leaf.oid()) && TableParts.hadRowsWhenAttached(sql, leaf, all)) {
+            if (!before.oids().contains(leaf.oid()) && AttachedPartition.hadRows(sql, leaf, all)) {
                 return true;
             }
         }

@@ -2,9 +2,7 @@ package io.millrace.cdc;
 
 import io.millrace.database.postgres.PostgresTable;
 import io.millrace.database.postgres.PostgresTables;
-import io.millrace.database.sql.Sql;
 import io.millrace.database.sql.TableName;
-import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -42,23 +40,5 @@ record TableParts(Set<Long> oids) {
     String line(TableName table) {
         return "parts of " + table.quoted() + ": "
                 + oids.stream().map(String::valueOf).collect(Collectors.joining(" "));
-    }
-
-    /**
-     * Whether a partition had rows when it was attached; one that was created empty needs no snapshot. Such rows are
-     * older than the attachment and come first in a scan.
-     */
-    static boolean hadRowsWhenAttached(Sql sql, PostgresTable partition, PostgresTables all) throws SQLException {
-        // For a subpartition, the attachment of its parent counts too.
-        PostgresTable parent =
-                partition.parents().stream().findFirst().map(all.all()::get).orElse(null);
-        String attachments = partition.oid() + (parent == null || !parent.partition() ? "" : ", " + parent.oid());
-        return !partition.access().readable()
-                || !partition.access().reachable()
-                || sql.isTrue("SELECT EXISTS (SELECT 1 FROM (SELECT age(xmin) FROM "
-                        + partition.name().quoted()
-                        + " LIMIT 1000) r (age) WHERE r.age >= (SELECT min(age(xmin)) FROM pg_inherits WHERE"
-                        + " inhrelid IN ("
-                        + attachments + ")))");
     }
 }

@@ -67,6 +67,7 @@ public final class OwnedCapture implements AutoCloseable {
     private volatile long reportedNanos = System.nanoTime();
     private volatile long postponedUntilNanos = System.nanoTime();
     private volatile boolean outdated;
+    private volatile boolean hasRelationMessages;
 
     OwnedCapture(CaptureOwner.Session session, Map<String, String> config, boolean isPostgres) {
         this.isPostgres = isPostgres;
@@ -161,6 +162,13 @@ public final class OwnedCapture implements AutoCloseable {
         newFields.add(Map.entry(topic, List.of()));
     }
 
+    /** Thread-safe. */
+    public void received(CaptureOwner.RelationMessage message) {
+        session.received(message);
+        // So that the owner is called before the task begins again, too.
+        hasRelationMessages = true;
+    }
+
     /** Says that a table's rows may have changed without events. Thread-safe. */
     public void altered(String topic, long position) {
         // A stream can resume before a statement that it has reported.
@@ -169,9 +177,17 @@ public final class OwnedCapture implements AutoCloseable {
         }
     }
 
-    /** @param topic that of the table under its present name. Thread-safe. */
+    /**
+     * Says that a partition with rows was attached. Thread-safe.
+     *
+     * @param topic that of the table under its present name
+     */
     public void requestSnapshot(String topic) {
-        invalidate(routes.getOrDefault(topic, topic));
+        String routed = routes.getOrDefault(topic, topic);
+        // The owner finds that itself, unless it has taken the table over from an earlier release without a snapshot.
+        if (covered.getOrDefault(routed, 0L) == 0) {
+            invalidate(routed);
+        }
     }
 
     private void invalidate(String topic) {
@@ -290,7 +306,7 @@ public final class OwnedCapture implements AutoCloseable {
 
     /** Called before the task begins again, once it holds no locks, so that no request for a snapshot is lost. */
     public synchronized void reportRemaining() {
-        if (!newFields.isEmpty()) {
+        if (hasRelationMessages || !newFields.isEmpty()) {
             retriable(() -> tell(null));
         }
     }

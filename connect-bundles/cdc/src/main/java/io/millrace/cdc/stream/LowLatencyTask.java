@@ -14,6 +14,7 @@ import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.spi.OffsetContext;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.pipeline.spi.Partition;
+import io.millrace.api.capture.CaptureOwner;
 import io.millrace.cdc.type.MetadataConnection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -39,10 +40,16 @@ public final class LowLatencyTask extends PostgresConnectorTask {
 
     private final Runnable beforeReconnect;
     private volatile boolean startedBefore;
+    private volatile Consumer<CaptureOwner.RelationMessage> relationListener;
 
     /** @param beforeReconnect runs before Debezium restarts after an error, and may throw to prevent that */
     public LowLatencyTask(Runnable beforeReconnect) {
         this.beforeReconnect = beforeReconnect;
+    }
+
+    /** Call before the start. */
+    public void onRelationMessage(Consumer<CaptureOwner.RelationMessage> listener) {
+        relationListener = listener;
     }
 
     @Override
@@ -61,7 +68,11 @@ public final class LowLatencyTask extends PostgresConnectorTask {
     @Override
     protected ReplicationConnection buildReplicationConnection(
             PostgresConnection metadata, PostgresSchema schema, PostgresConnectorConfig config) throws SQLException {
-        return new LowLatencyConnection(super.buildReplicationConnection(metadata, schema, config), stream -> {
+        ReplicationConnection connection = super.buildReplicationConnection(metadata, schema, config);
+        if (relationListener != null) {
+            RelationMessages.listen(connection, relationListener);
+        }
+        return new LowLatencyConnection(connection, stream -> {
             MetadataConnection.set(metadata);
             signals.accept(stream);
         });

@@ -10,6 +10,7 @@ import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
 import io.debezium.connector.mariadb.MariaDbReadOnlyIncrementalSnapshotChangeEventSource;
 import io.debezium.connector.mariadb.MariaDbSnapshotChangeEventSource;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnection;
+import io.debezium.connector.postgresql.connection.MessageDecoder;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.EventDispatcher;
 import io.debezium.pipeline.source.snapshot.incremental.ChunkQueryBuilder;
@@ -142,6 +143,14 @@ class UpstreamInternalsTest {
         Field field = (Field) resolve(
                 lookup, () -> call(sibling(LowLatencyTask.class, "LowLatencyConnection"), "streamField"));
         assertThat(field.getType()).as(FIX, lookup).isEqualTo(PGStream.class);
+    }
+
+    @Test
+    void debeziumsMessageDecoderIsAccessible() {
+        String lookup = "RelationMessages.decoderField";
+        Field field =
+                (Field) resolve(lookup, () -> call(sibling(LowLatencyTask.class, "RelationMessages"), "decoderField"));
+        assertThat(field.getType()).as(FIX, lookup).isEqualTo(MessageDecoder.class);
     }
 
     /** The fallback validates, so it would reject the value. */

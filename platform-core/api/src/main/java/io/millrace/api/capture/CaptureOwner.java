@@ -38,6 +38,15 @@ public interface CaptureOwner {
     record Boundary(long position, Map<String, Long> ends) {}
 
     /**
+     * A Relation message of PostgreSQL, which describes a table or partition as it was at the change that follows.
+     *
+     * @param preceding the OID in the Relation message directly before, which for a partition is that of its table; or 0
+     * @param replicaIdentity as in {@code pg_class}
+     * @param commit where the commit record of its transaction begins
+     */
+    record RelationMessage(long oid, long preceding, char replicaIdentity, long commit) {}
+
+    /**
      * A call has waited too long for a lock in the database, and can be repeated later. The task must go on reading,
      * because whoever wants that lock may be waiting for the task's own transaction.
      */
@@ -69,6 +78,9 @@ public interface CaptureOwner {
 
         /** Returns a position after all earlier commits, which the stream will reach without further writes. */
         long mark();
+
+        /** Called on the streaming thread, before the change is polled. Must not block. */
+        default void received(RelationMessage message) {}
 
         /**
          * Called after each commit of the task, which writes nothing until this returns.

@@ -37,6 +37,8 @@ final class DatabaseWatch implements AutoCloseable {
     private final SinkVerifier verifier;
     /** By the id of the source or sink. */
     private final Map<String, Optional<String>> observations = new ConcurrentHashMap<>();
+    /** By the id of the source. */
+    private final Map<String, Optional<String>> blockingLocks = new ConcurrentHashMap<>();
     /** Consecutive failed checks, by the same id. */
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
@@ -83,6 +85,11 @@ final class DatabaseWatch implements AutoCloseable {
         try (SourceServer server = resources.connect(source)) {
             // Shows that the database still accepts connections.
             server.fingerprint(List.of());
+            blockingLocks.put(
+                    source.id(),
+                    tables.values().stream().anyMatch(SourceTable::isChanging)
+                            ? server.blockingLock(tables.values())
+                            : Optional.empty());
             Map<String, RelationName> captured = SourceSession.captured(tables);
             // A change restarts the task, which would repeat a snapshot.
             if (tables.size() == topics.size()
@@ -130,6 +137,7 @@ final class DatabaseWatch implements AutoCloseable {
         List<String> ids = Exprs.map(catalog.all(), CatalogEntry::id);
         observations.keySet().retainAll(ids);
         failures.keySet().retainAll(ids);
+        blockingLocks.keySet().retainAll(ids);
         verifier.forgetAllExcept(ids);
     }
 
@@ -142,6 +150,10 @@ final class DatabaseWatch implements AutoCloseable {
         if (entry.isDatabaseSource()) {
             return resources.tables.stopped(entry).stream()
                     .findFirst()
+                    .or(() -> blockingLocks
+                            .getOrDefault(entry.id(), Optional.empty())
+                            .map(lock -> "its snapshot waits for " + Identifiers.printable(lock)
+                                    + "; end their transactions"))
                     .or(() -> resources.log.timeline().last(entry.id()) instanceof EpochRecord.Commit last
                             ? Optional.ofNullable(last.problem())
                             : Optional.empty());

@@ -176,6 +176,11 @@ final class SourceSession implements CaptureOwner.Session {
     }
 
     @Override
+    public void received(CaptureOwner.RelationMessage message) {
+        follower.received(message);
+    }
+
+    @Override
     public synchronized boolean committed(Map<String, Set<List<String>>> fields, CaptureOwner.Boundary boundary) {
         Map<String, SourceTable> tables = closed.getCount() == 0 ? Map.of() : follower.observe(fields);
         if (tables.isEmpty()) {

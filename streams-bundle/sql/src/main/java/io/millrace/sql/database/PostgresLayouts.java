@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the tables of a PostgreSQL database as a source sees them. */
@@ -44,6 +43,7 @@ final class PostgresLayouts {
     /** The row type of a table is renamed with it, and changes for little else. */
     private final Map<Long, Long> nameVersions = new HashMap<>();
 
+    private final Map<Long, Long> keyConstraints = new HashMap<>();
     private final Map<Long, List<String>> labels = new HashMap<>();
     /** By table and column. */
     private final Map<List<Object>, String> initialValues = new HashMap<>();
@@ -55,6 +55,9 @@ final class PostgresLayouts {
             files.put(row.getLong(1), row.getLong(2));
             nameVersions.put(row.getLong(1), row.getLong(3));
         });
+        sql.each(
+                "SELECT conrelid, oid FROM pg_constraint WHERE contype = 'p'",
+                row -> keyConstraints.put(row.getLong(1), row.getLong(2)));
         sql.each(
                 "SELECT enumtypid, array_agg(enumlabel::text ORDER BY enumsortorder) FROM pg_enum GROUP BY 1",
                 row -> labels.put(row.getLong(1), Sql.array(row, 2)));
@@ -78,11 +81,14 @@ final class PostgresLayouts {
         List<TableLayout.Field> key = fields.stream()
                 .filter(field -> table.primaryKey().contains(field.name()))
                 .toList();
+        Map<Long, Long> versions = new HashMap<>();
+        Optional.ofNullable(keyConstraints.get(table.oid())).ifPresent(constraint -> versions.put(constraint, 0L));
+        leaves.forEach(leaf -> versions.put(leaf, files.get(leaf)));
         return new TableLayout(
                 table.oid(),
                 new RelationName(table.name().schema(), table.name().name()),
                 nameVersions.get(table.oid()),
-                leaves.stream().collect(Collectors.toMap(leaf -> leaf, files::get)),
+                versions,
                 fields,
                 Exprs.map(key, TableLayout.Field::number),
                 key.stream().anyMatch(field -> field.type() == null)

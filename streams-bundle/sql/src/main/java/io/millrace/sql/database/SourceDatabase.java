@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.api.capture.CaptureOwner;
 import io.millrace.database.event.ColumnHeader;
+import io.millrace.database.postgres.AttachedPartition;
 import io.millrace.database.postgres.PostgresServer;
+import io.millrace.database.postgres.PostgresTable;
+import io.millrace.database.postgres.PostgresTables;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.source.SourceServer;
@@ -15,9 +18,13 @@ import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.Record;
 
 /** The PostgreSQL database of a source. */
@@ -32,7 +39,14 @@ public final class SourceDatabase implements SourceServer {
           (SELECT sum(a.xmin::text::bigint) FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0),
           (SELECT indexrelid FROM pg_index WHERE indrelid = c.oid AND indisprimary),
           (SELECT sum(inhrelid::bigint) FROM pg_inherits WHERE inhparent = c.oid)), ',' ORDER BY c.oid)))
-        FROM pg_class c WHERE c.oid = ANY (?::oid[]) OR relname = ANY (?::name[])\
+        FROM pg_class c WHERE c.oid = ANY (?::oid[]) OR relname = ANY (?::name[]) OR (relkind = 'p' AND relispartition)\
+        """;
+
+    private static final String BLOCKING_LOCK = """
+        SELECT format('a lock on table %s, behind the database''s processes %s', relation::regclass, pg_blocking_pids(pid))
+        FROM pg_locks JOIN pg_stat_activity USING (pid)
+        WHERE usename = session_user AND datname = current_database() AND relation = ANY (?::oid[])
+          AND mode IN ('AccessShareLock', 'ShareUpdateExclusiveLock') AND waitstart < now() - interval '5 s' LIMIT 1\
         """;
 
     private final Database.Link link;
@@ -56,15 +70,42 @@ public final class SourceDatabase implements SourceServer {
 
     @Override
     public String fingerprint(Collection<SourceTable> tables) {
-        long[] oids = tables.stream()
-                .flatMap(table -> table.layout().files().keySet().stream())
-                .mapToLong(Long::longValue)
-                .toArray();
         String[] names = tables.stream()
                 .flatMap(table -> table.past().names().stream())
                 .map(RelationName::name)
                 .toArray(String[]::new);
-        return link.use(sql -> sql.text(FINGERPRINT, oids, names));
+        return link.use(sql -> sql.text(FINGERPRINT, oids(tables), names));
+    }
+
+    private static long[] oids(Collection<SourceTable> tables) {
+        return tables.stream()
+                .map(SourceTable::layout)
+                .flatMap(table -> Stream.concat(Stream.of(table.id()), table.files().keySet().stream()))
+                .mapToLong(Long::longValue)
+                .toArray();
+    }
+
+    @Override
+    public Optional<String> blockingLock(Collection<SourceTable> tables) {
+        return link.use(sql -> sql.list(BLOCKING_LOCK, row -> row.getString(1), oids(tables))).stream()
+                .findFirst();
+    }
+
+    @Override
+    public boolean hasAttachedRows(TableLayout before, TableLayout now) {
+        Set<Long> added = new HashSet<>(now.files().keySet());
+        added.removeAll(before.files().keySet());
+        return !added.isEmpty()
+                && !now.files().containsKey(now.id())
+                && link.use(sql -> {
+                    PostgresTables all = PostgresTables.of(sql);
+                    for (PostgresTable table : all.all().values()) {
+                        if (added.contains(table.oid()) && AttachedPartition.hadRows(sql, table, all)) {
+                            return true;
+                        }
+                    }
+                    return false;
+                });
     }
 
     /** The connector sees the commit of this message, but sends it to no topic. */

@@ -4,6 +4,7 @@ import io.millrace.sql.type.RelationName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The database of a source, over one connection. Its methods throw {@link SqlException}. Thread-safe. */
 public interface SourceServer extends AutoCloseable {
@@ -13,6 +14,16 @@ public interface SourceServer extends AutoCloseable {
 
     /** Returns something that changes when one of the tables does, or another takes one of their names. It is cheap. */
     String fingerprint(Collection<SourceTable> tables);
+
+    /** Whether one of the table's new partitions had rows when it was attached. */
+    default boolean hasAttachedRows(TableLayout before, TableLayout now) {
+        return false;
+    }
+
+    /** Describes a lock on one of the tables for which the source's user has waited for some seconds. */
+    default Optional<String> blockingLock(Collection<SourceTable> tables) {
+        return Optional.empty();
+    }
 
     /** Returns a position in the log after all earlier commits, which the connector will reach without further writes. */
     long mark();

@@ -13,7 +13,8 @@ import java.util.Optional;
  *
  * @param id survives a rename
  * @param nameVersion changes with each rename, also with one that is undone
- * @param files by the id of each partition, a number that changes when it is rewritten, truncated or attached again
+ * @param files by the id of each partition, a number that changes when it is rewritten, truncated or attached again.
+ *     Also has the id of the primary key's constraint, because keys may have repeated while that was dropped
  * @param key the numbers of the primary key's fields
  * @param obstacle why it cannot be followed; null if it can
  */
