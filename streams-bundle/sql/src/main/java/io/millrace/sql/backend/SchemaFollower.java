@@ -60,8 +60,8 @@ final class SchemaFollower {
             if (table.phase() != SourceTable.Phase.STOPPED
                     && earlier.stream()
                             .filter(message -> message.commit() >= handled)
-                            .anyMatch(message ->
-                                    TransientChanges.needsSnapshot(table.layout(), message, tables.values()))) {
+                            .anyMatch(message -> TransientChanges.needsSnapshot(
+                                    table.layout(), message, tables.values(), server::hasIndexIdentity))) {
                 entry.setValue(table.with(SourceTable.Phase.STALE, server.mark()));
                 resources.tables.store(entry.getKey(), entry.getValue());
                 log(new RelationName(source.name().name(), table.layout().name().toString()), entry.getValue());

@@ -86,6 +86,12 @@ public final class SourceDatabase implements SourceServer {
     }
 
     @Override
+    public boolean hasIndexIdentity(long relation) {
+        return link.use(sql ->
+                sql.isTrue("SELECT EXISTS (SELECT FROM pg_class WHERE oid = ?::oid AND relreplident = 'i')", relation));
+    }
+
+    @Override
     public Optional<String> blockingLock(Collection<SourceTable> tables) {
         return link.use(sql -> sql.list(BLOCKING_LOCK, row -> row.getString(1), oids(tables))).stream()
                 .findFirst();

@@ -20,6 +20,11 @@ public interface SourceServer extends AutoCloseable {
         return false;
     }
 
+    /** Whether the table or partition has REPLICA IDENTITY USING INDEX. */
+    default boolean hasIndexIdentity(long relation) {
+        return false;
+    }
+
     /** Describes a lock on one of the tables for which the source's user has waited for some seconds. */
     default Optional<String> blockingLock(Collection<SourceTable> tables) {
         return Optional.empty();

@@ -2,6 +2,7 @@ package io.millrace.sql.source;
 
 import io.millrace.api.capture.CaptureOwner.RelationMessage;
 import java.util.Collection;
+import java.util.function.LongPredicate;
 
 /** Finds changes of a table that PostgreSQL's log shows, but that were undone before its catalog was read. */
 public final class TransientChanges {
@@ -15,11 +16,16 @@ public final class TransientChanges {
      * Returns whether the table's events no longer add up to its rows.
      *
      * @param all the source's tables, as read after the message was received
+     * @param usesIndex whether a relation's replica identity is an index now, which a partition's may be
      */
-    public static boolean needsSnapshot(TableLayout table, RelationMessage message, Collection<SourceTable> all) {
-        if (message.oid() == table.id()) {
+    public static boolean needsSnapshot(
+            TableLayout table, RelationMessage message, Collection<SourceTable> all, LongPredicate usesIndex) {
+        if (message.oid() == table.id() || table.files().containsKey(message.oid())) {
             // An update or delete has not said which row it removes.
-            return table.key().isEmpty() ? message.replicaIdentity() != FULL : message.replicaIdentity() == USING_INDEX;
+            return table.key().isEmpty()
+                    ? message.replicaIdentity() != FULL
+                    : message.replicaIdentity() == USING_INDEX
+                            && (message.oid() == table.id() || !usesIndex.test(message.oid()));
         }
         // A partition was removed with its rows. The messages of other tables also follow directly, before a TRUNCATE.
         return message.preceding() == table.id()

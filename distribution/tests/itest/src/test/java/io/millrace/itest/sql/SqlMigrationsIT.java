@@ -99,10 +99,20 @@ class SqlMigrationsIT {
         }
         assertThat(sql.run("TABLE everything")).isEqualTo(shop.source.run(all.replace("db.", "")));
 
+        shop.source.run("""
+            BEGIN;
+            ALTER TABLE lasting ALTER u SET NOT NULL, ADD UNIQUE (u);
+            ALTER TABLE lasting REPLICA IDENTITY USING INDEX lasting_u_key;
+            UPDATE parted SET id = 3 WHERE id = 2;
+            ALTER TABLE lasting REPLICA IDENTITY DEFAULT;
+            COMMIT\
+            """);
+        assertExact(all);
+
         String offsets = "SELECT _offset FROM db.parted WHERE id = 1 UNION ALL SELECT _offset FROM db.indexed";
         List<String> before = sql.run(offsets);
         shop.source.run("REINDEX TABLE CONCURRENTLY indexed");
-        shop.source.run("ANALYZE; UPDATE parted SET u = 0 WHERE id = 2");
+        shop.source.run("ANALYZE; UPDATE parted SET u = 0 WHERE id = 3");
         assertExact(all);
         assertThat(sql.run(offsets)).as("maintenance takes no snapshot").isEqualTo(before);
     }
