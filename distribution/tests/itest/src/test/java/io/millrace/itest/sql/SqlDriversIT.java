@@ -117,15 +117,17 @@ class SqlDriversIT {
                         "-c\\d+",
                         "-c\\d+ kinds"))
                 .contains("admin=arwdD/admin");
-        assertThat(run(
-                        PORT,
-                        "python-sql-clients",
-                        "-c",
-                        "import psycopg; print(psycopg.connect(channel_binding='require').info.user)"))
-                .contains(USER);
         for (String protocol : List.of("simple", "prepared")) {
             assertThat(run(PORT, "pgbench", "-n", "-S", "-c2", "-t10", "-M", protocol))
                     .contains("actually processed: 20/20");
+        }
+    }
+
+    @Test
+    @Tag(Suite.E2E)
+    void aNewlySecuredNodeOffersScram() throws Exception {
+        try (SqlConnection sql = toNode(USER, "&sslNegotiation=direct&channelBinding=require")) {
+            assertThat(sql.run("SELECT current_user")).containsExactly(USER);
         }
     }
 
