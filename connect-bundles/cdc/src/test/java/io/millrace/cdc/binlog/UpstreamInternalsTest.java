@@ -10,6 +10,7 @@ import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
 import io.debezium.connector.mariadb.MariaDbReadOnlyIncrementalSnapshotChangeEventSource;
 import io.debezium.connector.mariadb.MariaDbSnapshotChangeEventSource;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnection;
+import io.debezium.connector.postgresql.TypeRegistry;
 import io.debezium.connector.postgresql.connection.MessageDecoder;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.EventDispatcher;
@@ -26,6 +27,7 @@ import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.TaskStopper;
 import io.millrace.cdc.binlog.hook.LogSignals;
 import io.millrace.cdc.stream.LowLatencyTask;
+import io.millrace.cdc.type.TypeRegistryConnections;
 import io.millrace.cdc.type.UncheckedStruct;
 import io.millrace.database.mysql.MysqlAddress;
 import java.lang.classfile.ClassModel;
@@ -94,9 +96,11 @@ class UpstreamInternalsTest {
                         "Internals",
                         "LogSignals",
                         "LowLatencyConnection",
+                        "RelationMessages",
                         "TaskContexts",
                         "TaskStopper",
                         "TolerantParser",
+                        "TypeRegistryConnections",
                         "UncheckedStruct");
     }
 
@@ -151,6 +155,13 @@ class UpstreamInternalsTest {
         Field field =
                 (Field) resolve(lookup, () -> call(sibling(LowLatencyTask.class, "RelationMessages"), "decoderField"));
         assertThat(field.getType()).as(FIX, lookup).isEqualTo(MessageDecoder.class);
+    }
+
+    @Test
+    void debeziumsQueryOfTypesHasTheTextThatIsCorrected() throws ReflectiveOperationException {
+        assertThat((String) constant(TypeRegistry.class, "SQL_TYPES"))
+                .as(FIX, "TypeRegistryConnections.ORIGINAL")
+                .contains((String) constant(TypeRegistryConnections.class, "ORIGINAL"));
     }
 
     /** The fallback validates, so it would reject the value. */
