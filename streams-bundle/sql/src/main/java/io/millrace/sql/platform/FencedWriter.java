@@ -97,6 +97,7 @@ public final class FencedWriter implements AutoCloseable {
         boolean inTransaction = false;
         boolean committing = false;
         boolean reused = producer != null;
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
         try {
             Producer<byte[], byte[]> writer = reused ? producer : open();
             List<List<Write>> writes = cycle.get();
@@ -105,7 +106,6 @@ public final class FencedWriter implements AutoCloseable {
             }
             writer.beginTransaction();
             inTransaction = true;
-            List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (int i = 0; i < writers.size(); i++) {
                 for (Write write : writes.get(i)) {
                     sent.add(writer.send(new ProducerRecord<>(writers.get(i).topic, 0, write.key, write.value)));
@@ -130,6 +130,11 @@ public final class FencedWriter implements AutoCloseable {
                 LOG.debug("repeating a write to topic {}", topic, e);
                 return false;
             }
+            CommitOutcome outcome = committing ? outcome(Node.await(sent.getLast())) : CommitOutcome.UNKNOWN;
+            if (outcome != CommitOutcome.UNKNOWN) {
+                LOG.info("a commit to topic {} failed, and the log shows it as {}: {}", topic, outcome, e.getMessage());
+                return outcome == CommitOutcome.COMMITTED;
+            }
             throw new SqlException(
                     SqlState.IO_ERROR,
                     "cannot write to topic " + topic
@@ -140,6 +145,16 @@ public final class FencedWriter implements AutoCloseable {
             if (inTransaction) {
                 abort();
             }
+        }
+    }
+
+    private CommitOutcome outcome(RecordMetadata last) {
+        Duration timeout = Duration.ofMillis(TRANSACTION_TIMEOUT_MS);
+        try {
+            return CommitOutcome.read(new Topics(node).reader(last.topic(), 0), last.offset(), timeout);
+        } catch (RuntimeException e) {
+            LOG.debug("cannot read the outcome of a commit to topic {}", topic, e);
+            return CommitOutcome.UNKNOWN;
         }
     }
 
