@@ -177,17 +177,9 @@ public final class OwnedCapture implements AutoCloseable {
         }
     }
 
-    /**
-     * Says that a partition with rows was attached. Thread-safe.
-     *
-     * @param topic that of the table under its present name
-     */
+    /** @param topic that of the table under its present name. Thread-safe. */
     public void requestSnapshot(String topic) {
-        String routed = routes.getOrDefault(topic, topic);
-        // The owner finds that itself, unless it has taken the table over from an earlier release without a snapshot.
-        if (covered.getOrDefault(routed, 0L) == 0) {
-            invalidate(routed);
-        }
+        invalidate(routes.getOrDefault(topic, topic));
     }
 
     private void invalidate(String topic) {
