@@ -8,6 +8,7 @@
   <name>Millrace distribution</name>
   <modules>
     <module>command/launcher</module>
+    <module>command/cli</module>
     <module>command/maven</module>
     <module>command/capture</module>
     <module>demo/postgres</module>

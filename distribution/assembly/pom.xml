@@ -12,6 +12,7 @@
   <!-- The modules of the distribution, listed only so that they are built first. -->
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-launcher</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-cli</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-maven</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-capture</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
@@ -149,6 +150,7 @@
               <outputDirectory>${folder}/lib</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-launcher</artifactId><version>${project.version}</version></artifactItem>
+                <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></artifactItem>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId><version>${project.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><version>${felix.framework.version}</version></artifactItem>
                 <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></artifactItem>

@@ -7,6 +7,7 @@
   <name>Millrace demo</name>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-launcher</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-postgres</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
