@@ -13,6 +13,8 @@
     <module>kernel</module>
     <module>remote</module>
     <module>schemas</module>
+    <module>caller</module>
+    <module>proxy</module>
     <module>console</module>
   </modules>
 </project>

@@ -20,6 +20,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kernel</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-schemas</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-console</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-proxy</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-remote</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-connect</artifactId></dependency>
@@ -324,6 +325,17 @@
               <outputDirectory>${folder}/system/57-sql</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-sql</artifactId><version>${project.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>system-59-proxy</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${folder}/system/59-proxy</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-proxy</artifactId><version>${project.version}</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

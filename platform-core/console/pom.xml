@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.millrace</groupId><artifactId>millrace-platform-core</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>millrace-console</artifactId>
-  <name>Millrace console: the web page, and records over HTTP</name>
+  <name>Millrace web console</name>
   <properties>
     <!-- The web console's libraries, unmodified: templates (BSD-3-Clause) and charts (MIT). -->
     <lit.version>3.3.2</lit.version>
@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-caller</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -3,7 +3,7 @@ package io.millrace.console.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpError;
-import io.millrace.console.route.Json;
+import io.millrace.caller.Json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

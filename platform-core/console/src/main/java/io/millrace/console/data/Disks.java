@@ -1,7 +1,7 @@
 package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.millrace.console.client.KafkaClients;
+import io.millrace.caller.KafkaClients;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

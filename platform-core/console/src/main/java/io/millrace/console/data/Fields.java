@@ -2,7 +2,7 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.http.HttpError;
-import io.millrace.console.route.Json;
+import io.millrace.caller.Json;
 import java.util.List;
 import java.util.Optional;
 

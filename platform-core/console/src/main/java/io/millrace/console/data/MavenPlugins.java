@@ -6,7 +6,7 @@ import io.millrace.api.plugin.Delivery;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginManager;
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.console.route.Json;
+import io.millrace.caller.Json;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,8 +1,8 @@
 package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.console.client.KafkaClients;
-import io.millrace.console.route.Json;
+import io.millrace.caller.Json;
+import io.millrace.caller.KafkaClients;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.Set;

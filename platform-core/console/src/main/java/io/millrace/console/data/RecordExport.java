@@ -2,8 +2,8 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpCall;
-import io.millrace.console.client.KafkaClients;
-import io.millrace.console.route.Json;
+import io.millrace.caller.Json;
+import io.millrace.caller.KafkaClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.console.data;
 
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
-import io.millrace.console.client.KafkaClients;
+import io.millrace.caller.KafkaClients;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.millrace.api.record.RecordConverters.Reading;
 import io.millrace.api.record.RecordConverters.Writing;
 import io.millrace.api.schema.JsonStyle;
 import io.millrace.api.schema.RegisteredSchema;
-import io.millrace.console.client.CallerSchemas;
+import io.millrace.caller.CallerSchemas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

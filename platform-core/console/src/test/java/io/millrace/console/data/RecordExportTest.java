@@ -3,7 +3,7 @@ package io.millrace.console.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.console.route.Json;
+import io.millrace.caller.Json;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;

@@ -1,2 +1,0 @@
-/** Request routing and JSON helpers. */
-package io.millrace.console.route;

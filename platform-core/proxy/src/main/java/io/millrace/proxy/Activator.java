@@ -1,0 +1,35 @@
+package io.millrace.proxy;
+
+import io.millrace.api.http.HttpResource;
+import io.millrace.caller.CallerSchemas;
+import io.millrace.caller.LazyResource;
+import io.millrace.caller.NodeBroker;
+import io.millrace.caller.PerCallerResource;
+import java.util.Set;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.BundleContext;
+
+/** Registers the REST proxy, which is created on its first request. */
+public final class Activator implements BundleActivator {
+
+    private final LazyResource proxy = new LazyResource(Set.of("v3", "topics", "consumers", "brokers"), Set.of());
+    private NodeBroker broker;
+
+    @Override
+    public void start(BundleContext context) {
+        broker = new NodeBroker(context);
+        proxy.setFactory(() -> new PerCallerResource(
+                proxy.paths(),
+                broker::access,
+                true,
+                broker::clients,
+                clients -> new RestProxy(clients, CallerSchemas.factory(context, clients))));
+        context.registerService(HttpResource.class, proxy, null);
+    }
+
+    @Override
+    public void stop(BundleContext context) throws Exception {
+        broker.close();
+        proxy.close();
+    }
+}
