@@ -87,7 +87,7 @@ public final class InitialUsers {
         Map<String, String> passwords = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of(directory), "[!.]*")) {
             for (Path file : files) {
-                String password = Files.readString(file).replaceFirst("\\R\\z", "");
+                String password = TextFile.readUnicode(file).replaceFirst("\\R\\z", "");
                 if (password.isEmpty()) {
                     throw new IllegalStateException(
                             setting + ": " + file + " is empty; write the user's password into it");

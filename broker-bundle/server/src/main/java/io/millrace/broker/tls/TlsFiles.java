@@ -1,5 +1,6 @@
 package io.millrace.broker.tls;
 
+import io.millrace.api.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -106,8 +107,8 @@ public record TlsFiles(Map<String, String> settings) {
 
     private String text(String key) {
         try {
-            // Strip a byte order mark.
-            String text = Files.readString(file(key)).replace("\uFEFF", "").replace("\r\n", "\n");
+            String text =
+                    TextFile.read(file(key)).content().replace("\uFEFF", "").replaceAll("\r\n?", "\n");
             if (!text.contains("-----BEGIN ")) {
                 throw new IllegalStateException(key + "=" + settings.get(key)
                         + " is not a PEM file; for key stores use ssl.keystore.location and ssl.truststore.location");

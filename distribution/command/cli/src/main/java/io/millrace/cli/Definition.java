@@ -59,15 +59,16 @@ record Definition(List<String> arguments, Map<String, Object> fields, Map<String
     private static void read(
             Path file, Set<String> fieldNames, Map<String, Object> fields, Map<String, String> settings)
             throws IOException {
+        boolean isJson = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
         TextFile text;
         try {
-            text = TextFile.read(file);
+            text = isJson ? new TextFile(TextFile.readUnicode(file), true) : TextFile.read(file);
         } catch (NoSuchFileException _) {
             throw new IOException("file " + file + " does not exist");
         }
         Map<String, Object> all = new LinkedHashMap<>();
         try {
-            if (file.toString().toLowerCase(Locale.ROOT).endsWith(".json")) {
+            if (isJson) {
                 if (!(Json.read(text.content()) instanceof Map<?, ?> object)) {
                     throw new IOException("expected a JSON object of the form {\"name\": ..., \"config\": {...}}");
                 }

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -55,7 +56,9 @@ record KafkaCredentials(String user, String caFile) {
         settings.put("security.protocol", (usesSasl ? "SASL_" : "") + (listener.isEncrypted() ? "SSL" : "PLAINTEXT"));
         if (listener.isEncrypted() && caFile != null) {
             settings.put("ssl.truststore.type", "PEM");
-            settings.put("ssl.truststore.location", caFile);
+            settings.put(
+                    "ssl.truststore.certificates",
+                    TextFile.read(Path.of(caFile)).content());
         }
         if (!usesSasl) {
             return settings;

@@ -50,7 +50,7 @@ final class PluginKey {
 
     /** Writes {@code FILE.sig}. */
     static Path sign(Path file, Path secret) throws IOException {
-        Path open = secret.resolveSibling(secret.getFileName().toString().replaceFirst("\\.key$", "") + ".pub");
+        Path open = secret.resolveSibling(secret.getFileName().toString().replaceFirst("(?i)\\.key$", "") + ".pub");
         if (!Files.isRegularFile(file)) {
             throw new IOException(file + (Files.exists(file) ? " is a directory; pack it as zip or tar.gz first" : " does not exist"));
         }

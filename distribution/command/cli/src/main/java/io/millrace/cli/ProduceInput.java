@@ -1,11 +1,11 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.Line;
+import io.millrace.api.text.LineReader;
 import io.millrace.cli.record.CsvRecords;
 import io.millrace.cli.record.InputRecord;
 import io.millrace.cli.record.JsonRecords;
 import io.millrace.cli.record.KeySeparator;
-import io.millrace.cli.record.LineReader;
-import io.millrace.cli.record.Utf8Input;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -146,10 +146,9 @@ final class ProduceInput {
      */
     void read(InputStream bytes, JsonRecords records, boolean mayBeRecords, Sink sink)
             throws IOException, InterruptedException {
-        InputStream input = BINARY.equals(encoding) ? bytes : Utf8Input.of(bytes, charset());
         if (format() == Format.CSV) {
             CsvRecords rows = new CsvRecords(
-                    input,
+                    new LineReader(bytes, charset(), LineReader.Mode.TEXT, MAX_JSON_LINE_BYTES),
                     delimiter == null ? null : (char) KeySeparator.unescape(delimiter)[0],
                     skippedLines,
                     keyColumn,
@@ -161,18 +160,26 @@ final class ProduceInput {
         }
         Format detected = format() == null && !mayBeRecords ? Format.LINES : format();
         LineReader lines = new LineReader(
-                input,
-                detected == Format.LINES ? Produce.MAX_RECORD_BYTES : MAX_JSON_LINE_BYTES,
-                !BINARY.equals(encoding));
+                bytes,
+                charset(),
+                BINARY.equals(encoding) ? LineReader.Mode.BINARY : LineReader.Mode.RECORDS,
+                detected == Format.LINES ? Produce.MAX_RECORD_BYTES : MAX_JSON_LINE_BYTES);
         long skipped = 0;
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
+        boolean checksEncoding = encoding == null;
+        for (Line next = next(lines); next != null; next = next(lines)) {
+            byte[] line = next.bytes();
             detected = detected == null && line.length > 0 ? detectFormat(line) : detected;
             if (detected == Format.JSON) {
                 if (!isBlank(line)) {
-                    sink.record(records.read("line " + lines.number(), line));
+                    sink.record(records.read("line " + next.number(), line));
                 }
             } else if (line.length > 0 || keepsEmpty) {
-                sink.line("line " + lines.number(), line);
+                if (checksEncoding && !next.isUtf8()) {
+                    checksEncoding = false;
+                    warn("line " + next.number() + " is not UTF-8 and is written unchanged; convert text with"
+                            + " --encoding NAME, or pass --encoding binary");
+                }
+                sink.line("line " + next.number(), line);
             } else {
                 skipped++;
             }
@@ -183,6 +190,14 @@ final class ProduceInput {
         if (skipped > 0 && detected != Format.JSON) {
             warn("skipped " + skipped + (skipped == 1 ? " empty line" : " empty lines")
                     + "; --keep-empty writes empty values");
+        }
+    }
+
+    private static Line next(LineReader lines) throws IOException {
+        try {
+            return lines.next();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + ", or pass --encoding with a name or 'binary'", e);
         }
     }
 

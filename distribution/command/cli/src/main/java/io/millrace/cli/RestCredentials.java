@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.TextFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -95,7 +97,10 @@ record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
     private static TrustManager[] trustManagers(Path file) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        try (InputStream in = Files.newInputStream(file)) {
+        String text = TextFile.read(file).content();
+        try (InputStream in = text.contains("-----BEGIN ")
+                ? new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))
+                : Files.newInputStream(file)) {
             int count = 0;
             for (Certificate certificate :
                     CertificateFactory.getInstance("X.509").generateCertificates(in)) {

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.TextFile;
 import io.millrace.launcher.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ final class RestTarget {
         if (!Files.isReadable(file)) {
             throw new IOException("user " + name + " has no password, and " + file + " is not readable; use NAME:PASSWORD");
         }
-        return name + ":" + Files.readString(file).replaceFirst("\\R\\z", "");
+        return name + ":" + TextFile.readUnicode(file).replaceFirst("\\R\\z", "");
     }
 
     private static String given(String option, String variable) {

@@ -17,6 +17,8 @@ import picocli.CommandLine.Parameters;
 final class SchemaFile {
 
     private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+):(\\d{1,9})");
+    private static final Pattern PROTO_TOKEN =
+            Pattern.compile("(?s)(//[^\r\n]*+|/\\*.*?\\*/|([\"'])(?:\\\\.|(?!\\2)[^\n])*+\\2)|\r(?!\n)");
 
     @Parameters(index = "0", paramLabel = "SUBJECT")
     private String subject;
@@ -61,14 +63,22 @@ final class SchemaFile {
             parsed.add(Map.of(
                     "name", parts.group(1), "subject", parts.group(2), "version", Integer.valueOf(parts.group(3))));
         }
-        return Map.of("schemaType", type(), "schema", TextFile.read(file).content(), "references", parsed);
+        return Map.of("schemaType", type(), "schema", text(), "references", parsed);
+    }
+
+    /** Protobuf's parsers end a comment only at LF, so a lone CR outside of string literals becomes one. */
+    private String text() throws IOException {
+        String text = TextFile.readUnicode(file);
+        return type().equals("PROTOBUF")
+                ? PROTO_TOKEN.matcher(text).replaceAll(token -> token.group(1) != null ? "$1" : "\n")
+                : text;
     }
 
     private String type() throws IOException {
         if (type != null) {
             return type.toUpperCase(Locale.ROOT);
         }
-        return switch (file.getFileName().toString().replaceFirst(".*\\.", "")) {
+        return switch (file.getFileName().toString().toLowerCase(Locale.ROOT).replaceFirst(".*\\.", "")) {
             case "avsc" -> "AVRO";
             case "proto" -> "PROTOBUF";
             case "json" -> "JSON";

@@ -1,13 +1,16 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.LineReader;
 import io.millrace.api.text.TextFile;
 import io.millrace.cli.security.Certificates;
 import io.millrace.cli.security.NodeConfigDirectory;
 import io.millrace.cli.security.Passwords;
 import io.millrace.cli.security.PrivateFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -202,6 +205,7 @@ final class Secure implements Callable<Integer> {
                         + additions.entrySet().stream()
                                 .map(entry -> entry.getKey() + "=" + entry.getValue() + "\n")
                                 .collect(Collectors.joining()),
+                charset(settings),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
         printInstructions(
@@ -226,6 +230,12 @@ final class Secure implements Callable<Integer> {
                     + " /var/lib/millrace, or another configuration directory with --etc");
         }
         return dataDirectory;
+    }
+
+    private static Charset charset(Path file) throws IOException {
+        try (InputStream input = Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+            return new LineReader(input).charset();
+        }
     }
 
     private String address(String key, Map<String, String> existing, String defaultValue) {

@@ -2,8 +2,9 @@ package io.millrace.cli;
 
 import io.millrace.cli.sql.LineEditor;
 import io.millrace.cli.sql.Script;
+import io.millrace.cli.sql.ScriptReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,10 +80,12 @@ final class Sql implements Callable<Integer> {
             interact();
             return 0;
         }
-        for (String script : commands.isEmpty()
-                ? List.of(new String(
-                        file != null ? Files.readAllBytes(file) : System.in.readAllBytes(), StandardCharsets.UTF_8))
-                : commands) {
+        if (commands.isEmpty()) {
+            try (InputStream input = file == null ? System.in : Files.newInputStream(file)) {
+                return run(new ScriptReader(input, file == null ? "standard input" : file.toString())) ? 0 : 1;
+            }
+        }
+        for (String script : commands) {
             if (!run(script)) {
                 return 1;
             }
@@ -90,12 +93,27 @@ final class Sql implements Callable<Integer> {
         return 0;
     }
 
-    /** Stops at the first error. */
+    private boolean run(ScriptReader script) throws IOException {
+        for (List<Script.Statement> part = script.next(); part != null; part = script.next()) {
+            if (!run(part)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private boolean run(String script) throws IOException {
-        String line = script.strip().replaceFirst(";$", "");
-        String sql = line.startsWith("\\d ") ? "DESCRIBE " + line.substring(3) : SHORTCUTS.getOrDefault(line, script);
-        for (Script.Statement statement : Script.of(sql).statements()) {
-            if (!client.run(statement, file == null ? null : file.toString())) {
+        return run(Script.of(script).statements());
+    }
+
+    /** Stops at the first error. */
+    private boolean run(List<Script.Statement> statements) throws IOException {
+        for (Script.Statement statement : statements) {
+            String text = statement.text().strip();
+            String sql = text.startsWith("\\d ")
+                    ? "DESCRIBE " + text.substring(3)
+                    : SHORTCUTS.getOrDefault(text, statement.text());
+            if (!client.run(new Script.Statement(sql, statement.line()), file == null ? null : file.toString())) {
                 return false;
             }
         }

@@ -163,7 +163,8 @@ final class SqlClient {
             if (hasRows && table != null) {
                 table.flush();
             }
-            String text = statement.text();
+            // The same length, so that the position stays valid.
+            String text = statement.text().replace("\r\n", " \n").replace('\r', '\n');
             int position =
                     Math.min(((Number) error.get("position")).intValue(), text.codePointCount(0, text.length()) + 1);
             int index = text.offsetByCodePoints(0, Math.max(0, position - 1));

@@ -1,13 +1,12 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.Line;
+import io.millrace.api.text.LineReader;
 import io.millrace.cli.acl.AclFormatter;
 import io.millrace.cli.acl.AclNames;
 import io.millrace.cli.record.Printable;
 import io.millrace.cli.security.Passwords;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -142,9 +141,7 @@ final class Users implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(spec.subcommands().get("add"), e.getMessage(), e);
         }
-        String password = passwordFromStdin
-                ? new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine()
-                : Passwords.random();
+        String password = passwordFromStdin ? firstLine() : Passwords.random();
         if (password == null || password.isBlank()) {
             throw new IOException("no password on standard input; pass it like this: echo PASSWORD | millrace user add "
                     + name + " --password-stdin");
@@ -172,5 +169,14 @@ final class Users implements Runnable {
         target.rest().send("DELETE", "/users/" + Rest.encode(name), null);
         System.out.println("removed " + name);
         return 0;
+    }
+
+    private static String firstLine() throws IOException {
+        try {
+            Line line = new LineReader(System.in).next();
+            return line == null ? null : line.text();
+        } catch (IllegalArgumentException e) {
+            throw new IOException("standard input: " + e.getMessage(), e);
+        }
     }
 }

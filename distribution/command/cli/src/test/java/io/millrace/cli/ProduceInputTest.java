@@ -76,6 +76,8 @@ class ProduceInputTest {
     void otherBytesStayAsTheyAre() throws Exception {
         assertThat(read("Z\u00fcrich\n".getBytes(ISO_8859_1)).getFirst().value())
                 .isEqualTo("Z\u00fcrich".getBytes(ISO_8859_1));
+        assertThat(warnings.toString(UTF_8)).contains("line 1 is not UTF-8", "--encoding");
+        assertThat(values(bytes("\ufeffa\r\n"), "--encoding", "binary")).containsExactly("\ufeffa\r");
         assertThat(read(new byte[] {-1, -2, '\r', 0}, "--encoding", "binary"))
                 .singleElement()
                 .extracting(InputRecord::value)
@@ -210,12 +212,23 @@ class ProduceInputTest {
                 "sep=|\r\nid|name\r\n007|Z\u00fcrich\r\n2|a,;b\r\n",
                 "\n\n id , name ,,\n007,Z\u00fcrich,,\n,,,\n\n2,\"a,;b\",,\n",
                 "id, name\n007, Z\u00fcrich\n2, \"a,;b\"\n",
-                "id,name\n007,Z\u00fcrich\n\ufeffid,name\n2,\"a,;b\"\n"
+                "id,name\n007,Z\u00fcrich\n\ufeffid,name\n2,\"a,;b\"\n",
+                "\"id\",name\r007,Z\u00fcrich\r\ufeff\"id\",name\r\n2,\"a,;b\"\n"
             })
     void csvIsReadAsSpreadsheetsSaveIt(String text) throws Exception {
         assertThat(values(bytes(text), "--csv")).isEqualTo(PEOPLE);
         assertThat(values(("\ufeff" + text.replaceFirst("^\ufeff", "")).getBytes(Charset.forName("UTF-16LE")), "--csv"))
                 .isEqualTo(PEOPLE);
+    }
+
+    @Test
+    void marksOfConcatenatedFilesAreRemovedExceptInsideQuotes() throws Exception {
+        assertThat(values(bytes("\ufeffa\n\ufeffb\ufeff\n"))).containsExactly("a", "b\ufeff");
+        assertThat(values(bytes("a,b\n\"\ufeff\",\"\"\"\r\ufeff\"\n\ufeff5\",x;\"\n\ufeff1,2"), "--csv"))
+                .containsExactly(
+                        "{\"a\":\"\ufeff\",\"b\":\"\\\"\\r\ufeff\"}",
+                        "{\"a\":\"5\\\"\",\"b\":\"x;\\\"\"}",
+                        "{\"a\":\"1\",\"b\":\"2\"}");
     }
 
     @Test
@@ -226,7 +239,7 @@ class ProduceInputTest {
                         "--skip-lines",
                         "1"))
                 .isEqualTo(PEOPLE);
-        assertThat(warnings.toString(UTF_8)).contains("row 4", "Windows-1252", "--encoding");
+        assertThat(warnings.toString(UTF_8)).contains("line 4", "Windows-1252", "--encoding");
     }
 
     @ParameterizedTest

@@ -1,7 +1,7 @@
 package io.millrace.launcher;
 
+import io.millrace.api.text.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ public final class EnvironmentSettings {
                 } else if (isFile && variables.containsKey(plain)) {
                     problems.add(source + " conflicts with " + plain + "; set only one of them");
                 } else {
-                    String value = isFile ? Files.readString(Path.of(variable.getValue())) : variable.getValue();
+                    String value = isFile ? TextFile.readUnicode(Path.of(variable.getValue())) : variable.getValue();
                     configuration.apply(source, Map.of(key, value));
                 }
             } catch (IOException | InvalidPathException e) {

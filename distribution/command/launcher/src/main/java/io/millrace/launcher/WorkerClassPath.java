@@ -88,7 +88,7 @@ record WorkerClassPath(List<Path> platform, List<Path> classPath) {
     }
 
     private static boolean isJar(Path file) {
-        return file.toString().endsWith(".jar") && Files.isRegularFile(file);
+        return file.toString().matches("(?is).*\\.jar") && Files.isRegularFile(file);
     }
 
     private static List<Path> jarsIn(Path plugin) throws StartFailure {

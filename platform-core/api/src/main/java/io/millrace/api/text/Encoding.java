@@ -1,109 +1,48 @@
 package io.millrace.api.text;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.regex.Pattern;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_32BE;
+import static java.nio.charset.StandardCharsets.UTF_32LE;
 
-/** Tells the encoding of bytes: by their mark, else by where zeros are, else line by line. */
+import java.nio.charset.Charset;
+import java.util.List;
+
+/** Detects UTF-16 and UTF-32. Binary records may have zero bytes too, so those alone decide nothing. */
 final class Encoding {
 
-    private record Mark(Charset charset, int... bytes) {
+    static final int SAMPLE_BYTES = 4096;
 
-        boolean begins(byte[] text) {
-            for (int i = 0; i < bytes.length; i++) {
-                if (i >= text.length || (text[i] & 0xff) != bytes[i]) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    /** The longer ones first: that of UTF-32 begins with that of UTF-16. */
-    private static final List<Mark> MARKS = List.of(
-            new Mark(StandardCharsets.UTF_32BE, 0x00, 0x00, 0xfe, 0xff), new Mark(StandardCharsets.UTF_32LE, 0xff, 0xfe, 0x00, 0x00),
-            new Mark(StandardCharsets.UTF_16BE, 0xfe, 0xff), new Mark(StandardCharsets.UTF_16LE, 0xff, 0xfe));
-
-    /** Files that were joined have marks inside of them, too. */
-    private static final Pattern MARK_OF_LINE = Pattern.compile("(?m)^\uFEFF+");
-
-    /** A zero here and there is damage; where characters have two or four bytes, line ends and the signs between them alone make more. */
-    private static final int BYTES_PER_ZERO = 20;
-
-    /** What Windows-1252 has between 0x80 and 0x9f, where Latin-1 has control characters; those stay where it has nothing. */
-    private static final String WINDOWS = "\u20ac\u0081\u201a\u0192\u201e\u2026\u2020\u2021\u02c6\u2030\u0160\u2039\u0152\u008d\u017d\u008f"
-            + "\u0090\u2018\u2019\u201c\u201d\u2022\u2013\u2014\u02dc\u2122\u0161\u203a\u0153\u009d\u017e\u0178";
+    private static final String LATIN = "[\\t\\r\\n -~\\xa0-\\xff]";
 
     private Encoding() {}
 
-    static TextFile decode(byte[] bytes) {
-        Charset wide = wide(bytes);
-        if (wide != null) {
-            return new TextFile(withoutMarks(new String(bytes, wide)), true);
-        }
-        try {
-            return new TextFile(withoutMarks(utf8(bytes, 0, bytes.length)), true);
-        } catch (CharacterCodingException _) {
-            return new TextFile(withoutMarks(mixed(bytes)), false);
-        }
-    }
-
-    /** @return null if characters begin at any byte */
-    private static Charset wide(byte[] bytes) {
-        for (Mark mark : MARKS) {
-            if (mark.begins(bytes)) {
-                return mark.charset();
-            }
-        }
-        int[] zeros = new int[4];
-        for (int i = 0; i < bytes.length; i++) {
-            if (bytes[i] == 0) {
-                zeros[i % 4]++;
-            }
-        }
-        if ((zeros[0] + zeros[1] + zeros[2] + zeros[3]) * BYTES_PER_ZERO <= bytes.length) {
+    /** Returns null for any other encoding. */
+    static Charset detect(byte[] start, int length) {
+        int size = Math.min(length, SAMPLE_BYTES);
+        String bytes = new String(start, 0, size, ISO_8859_1);
+        if (bytes.indexOf(0) < 0 && bytes.indexOf(0xff) < 0) {
             return null;
         }
-        int half = bytes.length / 8;
-        if (zeros[0] > half && zeros[1] > half) {
-            return StandardCharsets.UTF_32BE;
-        }
-        if (zeros[2] > half && zeros[3] > half) {
-            return StandardCharsets.UTF_32LE;
-        }
-        return zeros[0] + zeros[2] > zeros[1] + zeros[3] ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
-    }
-
-    /** By line, since one that was pasted from elsewhere must not spoil the others. */
-    private static String mixed(byte[] bytes) {
-        StringBuilder text = new StringBuilder(bytes.length);
-        for (int from = 0; from < bytes.length;) {
-            int to = from;
-            while (to < bytes.length && bytes[to] != '\n' && bytes[to] != '\r') {
-                to++;
+        // The mark of UTF-32LE starts with that of UTF-16LE.
+        for (Charset charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
+            if (bytes.startsWith(new String("\ufeff".getBytes(charset), ISO_8859_1))
+                    || isPlausible(new String(start, 0, size, charset), bytes)) {
+                return charset;
             }
-            to = Math.min(to + 1, bytes.length);
-            try {
-                text.append(utf8(bytes, from, to));
-            } catch (CharacterCodingException _) {
-                for (int i = from; i < to; i++) {
-                    int code = bytes[i] & 0xff;
-                    text.append(code >= 0x80 && code < 0xa0 ? WINDOWS.charAt(code - 0x80) : (char) code);
-                }
-            }
-            from = to;
         }
-        return text.toString();
+        return null;
     }
 
-    private static String utf8(byte[] bytes, int from, int to) throws CharacterCodingException {
-        return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, from, to - from)).toString();
+    /** Text without a mark starts with Latin characters, or has some, and most of its bytes 0x0a are line feeds. */
+    private static boolean isPlausible(String text, String bytes) {
+        return text.matches(LATIN + "{2}(?s:" + LATIN + ".*)?")
+                || text.matches("(?s)(?=.*\n)(?=.*[ -~])[^\\x00-\\x08\\x0e-\\x1f]*")
+                        && lineFeeds(text) * 2 > lineFeeds(bytes);
     }
 
-    private static String withoutMarks(String text) {
-        return text.indexOf('\uFEFF') < 0 ? text : MARK_OF_LINE.matcher(text).replaceAll("");
+    private static long lineFeeds(String text) {
+        return text.chars().filter(character -> character == '\n').count();
     }
 }

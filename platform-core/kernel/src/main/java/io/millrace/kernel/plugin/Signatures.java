@@ -123,7 +123,7 @@ final class Signatures {
         if (!Files.isDirectory(trusted)) {
             return keys;
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(trusted, "*.pub")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(trusted, "*.[pP][uU][bB]")) {
             for (Path file : files) {
                 try {
                     if (Files.size(file) > LARGEST_KEY) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** The files that say which jobs run: the user's in {@code etc/jobs}, and one for each job made through REST in {@code data/streams/jobs}. */
 record JobFiles(Path given, Path made) {
@@ -27,8 +28,11 @@ record JobFiles(Path given, Path made) {
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(path -> path.toString().toLowerCase(Locale.ROOT).endsWith(".json")).sorted().toList()) {
                 try {
-                    byte[] json = TextFile.read(file).content().getBytes(StandardCharsets.UTF_8);
-                    specs.add(JobSpec.read(new ByteArrayInputStream(json), file.toString()));
+                    TextFile text = TextFile.read(file);
+                    specs.add(JobSpec.read(new ByteArrayInputStream(text.content().getBytes(StandardCharsets.UTF_8)), file.toString()));
+                    if (!text.isUnicode()) {
+                        LoggerFactory.getLogger(JobFiles.class).warn("{} is not valid UTF-8, so non-ASCII characters may be wrong; save it as UTF-8", file);
+                    }
                 } catch (IOException | IllegalArgumentException e) {
                     complaint.accept(e instanceof IOException ? "cannot read " + file + ": " + e : e.getMessage());
                 }

@@ -8,10 +8,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.millrace.api.text.LineReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringWriter;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +41,6 @@ public final class CsvRecords {
     private final int keyIndex;
     private long row;
     private long records;
-    private boolean hasWarnedOfEncoding;
 
     /**
      * Reads the header.
@@ -53,14 +51,15 @@ public final class CsvRecords {
      * @throws IllegalArgumentException if the header cannot be used
      */
     public CsvRecords(
-            InputStream input, Character delimiter, int skippedLines, String keyColumn, Consumer<String> warnings)
+            LineReader input, Character delimiter, int skippedLines, String keyColumn, Consumer<String> warnings)
             throws IOException {
-        this.dialect = CsvDialect.read(input, delimiter, skippedLines);
+        CsvText text = new CsvText(input, warnings);
+        this.dialect = CsvDialect.read(text, delimiter, skippedLines);
         this.warnings = warnings;
         this.row = dialect.linesBefore();
         csv = new CsvFactory()
                 .configure(CsvParser.Feature.TRIM_SPACES, dialect.hasSpaceAfterDelimiter())
-                .createParser(dialect.rest());
+                .createParser(text);
         csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(dialect.delimiter()));
         header = nextNonBlankRow();
         if (header == null) {
@@ -175,7 +174,7 @@ public final class CsvRecords {
                 }
                 List<String> cells = new ArrayList<>();
                 while (csv.nextToken() == JsonToken.VALUE_STRING) {
-                    cells.add(decode(csv.getText(), cells.isEmpty()));
+                    cells.add(csv.getText());
                 }
                 if (!cells.stream().allMatch(String::isBlank)) {
                     return cells;
@@ -189,22 +188,5 @@ public final class CsvRecords {
                             + "; a quote inside a quoted field must be doubled",
                     e);
         }
-    }
-
-    /** @param raw the bytes decoded as ISO-8859-1 */
-    private String decode(String raw, boolean isFirst) {
-        byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
-        String text = Printable.utf8(bytes);
-        if (text != null) {
-            // Files that were concatenated have byte-order marks inside.
-            return isFirst && text.startsWith("\ufeff") ? text.substring(1) : text;
-        }
-        if (!hasWarnedOfEncoding) {
-            hasWarnedOfEncoding = true;
-            warnings.accept("row " + row
-                    + " is not UTF-8 and is read as Windows-1252, as Excel saves it in Western locales;"
-                    + " specify another encoding with --encoding");
-        }
-        return new String(bytes, Charset.forName("windows-1252"));
     }
 }

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 public record Script(List<Statement> statements, boolean complete) {
 
     private static final Pattern DOLLAR_QUOTE = Pattern.compile("\\$(?:[A-Za-z_]\\w*+)?\\$");
+    private static final Pattern LINE_END = Pattern.compile("[\r\n]");
     private static final Pattern SECRET =
             Pattern.compile("(?is)://.*@|(?:password|secret|token|jaas\\.config)[\\w.]*+[\"']?\\s*+=");
 
@@ -20,19 +21,26 @@ public record Script(List<Statement> statements, boolean complete) {
     public record Statement(String text, int line) {}
 
     public static Script of(String text) {
+        return of(text, 1);
+    }
+
+    static Script of(String text, int firstLine) {
         List<Statement> statements = new ArrayList<>();
-        int line = 1;
+        char[] sql = text.toCharArray();
+        int line = firstLine;
         int start = -1;
         int startLine = 0;
         int at = 0;
         while (at < text.length()) {
             int end = tokenEnd(text, at);
-            boolean blank = Character.isWhitespace(text.charAt(at))
+            // Between tokens, a byte order mark comes from concatenated files.
+            sql[at] = sql[at] == '\ufeff' ? ' ' : sql[at];
+            boolean blank = Character.isWhitespace(sql[at])
                     || text.startsWith("--", at)
                     || (text.startsWith("/*", at) && end <= text.length());
             if (text.charAt(at) == ';') {
                 if (start >= 0) {
-                    statements.add(new Statement(text.substring(start, at), startLine));
+                    statements.add(new Statement(new String(sql, start, at - start), startLine));
                 }
                 start = -1;
             } else if (start < 0 && !blank) {
@@ -40,11 +48,11 @@ public record Script(List<Statement> statements, boolean complete) {
                 startLine = line;
             }
             for (; at < Math.min(end, text.length()); at++) {
-                line += text.charAt(at) == '\n' ? 1 : 0;
+                line += sql[at] == '\n' || sql[at] == '\r' && !text.startsWith("\n", at + 1) ? 1 : 0;
             }
         }
         if (start >= 0) {
-            statements.add(new Statement(text.substring(start), startLine));
+            statements.add(new Statement(new String(sql, start, at - start), startLine));
         }
         return new Script(statements, start < 0);
     }
@@ -58,7 +66,8 @@ public record Script(List<Statement> statements, boolean complete) {
     private static int tokenEnd(String text, int start) {
         char first = text.charAt(start);
         if (text.startsWith("--", start)) {
-            return after(text, "\n", start);
+            Matcher end = LINE_END.matcher(text);
+            return end.find(start) ? end.end() : text.length() + 1;
         }
         if (text.startsWith("/*", start)) {
             return commentEnd(text, start);
