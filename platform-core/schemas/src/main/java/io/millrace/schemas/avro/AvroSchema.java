@@ -40,7 +40,7 @@ public final class AvroSchema implements ParsedSchema {
     @SuppressWarnings("deprecation") // No other method prints referenced types by name.
     public static AvroSchema parse(String text, Map<String, String> imports, boolean strict) {
         try {
-            Json.parse(text);
+            Json.parseWithComments(text);
             Schema.Parser importParser = parser(false);
             new LinkedHashSet<>(imports.values()).forEach(importParser::parse);
             Collection<Schema> imported = List.copyOf(importParser.getTypes().values());
@@ -107,8 +107,19 @@ public final class AvroSchema implements ParsedSchema {
 
     /** Avro's own equality ignores {@code doc}, and its canonical form drops logical types, so neither is used. */
     @Override
+    public Object canonicalForm(boolean normalize) {
+        return normalize ? AvroNormalForm.of(text) : text;
+    }
+
+    /** Always normalizes. A generated class has its schema with all references resolved. */
+    @Override
     public boolean isSameAs(ParsedSchema stored, boolean normalize) {
-        return text.equals(stored.text()) || normalize && Json.parse(text).equals(Json.parse(stored.text()));
+        Object ours = canonicalForm(true);
+        Schema theirs = ((AvroSchema) stored).schema;
+        return ours.equals(stored.canonicalForm(true))
+                || (schema.equals(theirs)
+                        && text.equals(schema.toString())
+                        && ours.equals(AvroNormalForm.of(theirs.toString())));
     }
 
     @Override

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -35,6 +37,7 @@ public final class Json {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+    private static final ObjectReader READER = MAPPER.reader();
 
     private static final class BoundedNumbers extends JsonNodeFactory {
 
@@ -64,8 +67,17 @@ public final class Json {
 
     /** @throws InvalidDataException unless the remaining bytes are exactly one JSON value */
     public static JsonNode parse(ByteBuffer bytes) {
+        return parse(READER, bytes);
+    }
+
+    /** Like {@link #parse(String)}, but skips comments in the style of Java. */
+    public static JsonNode parseWithComments(String text) {
+        return parse(READER.with(JsonReadFeature.ALLOW_JAVA_COMMENTS), ByteBuffer.wrap(text.getBytes(UTF_8)));
+    }
+
+    private static JsonNode parse(ObjectReader reader, ByteBuffer bytes) {
         try {
-            JsonNode value = MAPPER.readTree(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+            JsonNode value = reader.readTree(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
             if (value.isMissingNode()) {
                 throw new InvalidDataException("invalid JSON: it is empty");
             }

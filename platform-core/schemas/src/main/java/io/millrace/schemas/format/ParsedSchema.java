@@ -25,12 +25,26 @@ public interface ParsedSchema {
     /** Returns the full names of the types that a record may have, from which serializers derive subject names. */
     List<String> recordNames();
 
+    /** Returns the schema to store for a client that asks for normalization. */
+    default ParsedSchema normalized() {
+        return this;
+    }
+
     /**
-     * Whether registering this schema would repeat {@code stored}, which has the same type and references.
+     * Returns a value that is equal for the schemas that share an id, given the same type and references. Schemas that
+     * are equal without normalization are also equal with it.
      *
      * @param normalize whether to ignore differences without meaning, such as the order of JSON members
      */
-    boolean isSameAs(ParsedSchema stored, boolean normalize);
+    Object canonicalForm(boolean normalize);
+
+    /**
+     * Whether registering this schema would repeat the version {@code stored} of its subject. That has the same type,
+     * and the same references unless this schema has none.
+     */
+    default boolean isSameAs(ParsedSchema stored, boolean normalize) {
+        return canonicalForm(normalize).equals(stored.canonicalForm(normalize));
+    }
 
     /**
      * Explains why this schema cannot read all data of {@code writer}, which has the same type.

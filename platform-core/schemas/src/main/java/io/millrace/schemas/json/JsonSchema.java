@@ -67,8 +67,8 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
-    public boolean isSameAs(ParsedSchema stored, boolean normalize) {
-        return normalize ? root.equals(((JsonSchema) stored).root) : text().equals(stored.text());
+    public Object canonicalForm(boolean normalize) {
+        return normalize ? root : text();
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
+import com.google.protobuf.DescriptorProtos.OneofDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -23,14 +24,12 @@ import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import io.millrace.schemas.format.InvalidSchemaException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -51,17 +50,12 @@ final class DescriptorBuilder {
             EnumSet.complementOf(EnumSet.of(Type.TYPE_GROUP, Type.TYPE_MESSAGE, Type.TYPE_ENUM)).stream()
                     .collect(Collectors.toUnmodifiableMap(DescriptorBuilder::keyword, type -> type));
 
-    private final Set<String> customOptions = new HashSet<>();
     private final Map<String, Map<String, String>> parameters = new HashMap<>();
     private boolean isProto3;
 
     /** Returns a scalar type's name in a {@code .proto} file. */
     static String keyword(Type type) {
         return type.name().substring("TYPE_".length()).toLowerCase(Locale.ROOT);
-    }
-
-    Set<String> customOptions() {
-        return Set.copyOf(customOptions);
     }
 
     /** Returns the {@link MetaOptions} of messages and fields, by their name without the package. */
@@ -133,7 +127,9 @@ final class DescriptorBuilder {
         for (OneOfElement oneOf : tree.getOneOfs()) {
             oneOf.getFields()
                     .forEach(field -> message.addField(field(field, path).setOneofIndex(message.getOneofDeclCount())));
-            message.addOneofDeclBuilder().setName(oneOf.getName());
+            OneofDescriptorProto.Builder declaration =
+                    message.addOneofDeclBuilder().setName(oneOf.getName());
+            setOptions(declaration::getOptionsBuilder, oneOf.getOptions(), path + "." + oneOf.getName());
         }
         int position = 0;
         for (FieldElement element : tree.getFields()) {
@@ -222,6 +218,11 @@ final class DescriptorBuilder {
         return Math.min(range.getLast(), MAX_FIELD_NUMBER) + 1;
     }
 
+    /** The parser reads {@code max} as the highest field number, in an enum too. */
+    private static int enumEnd(IntRange range) {
+        return range.getLast() == MAX_FIELD_NUMBER ? Integer.MAX_VALUE : range.getLast();
+    }
+
     private EnumDescriptorProto enumeration(EnumElement tree, String scope) {
         String path = scope + tree.getName();
         EnumDescriptorProto.Builder enumeration =
@@ -241,7 +242,7 @@ final class DescriptorBuilder {
                         enumeration
                                 .addReservedRangeBuilder()
                                 .setStart(range(value).getFirst())
-                                .setEnd(range(value).getLast());
+                                .setEnd(enumEnd(range(value)));
                     }
                 });
         return enumeration.build();
@@ -265,6 +266,7 @@ final class DescriptorBuilder {
 
     /** @param target creates the options on first use, so that an element without options has none */
     private void setOptions(Supplier<Message.Builder> target, List<OptionElement> options, String path) {
+        List<OptionElement> custom = new ArrayList<>();
         for (OptionElement option : options) {
             FieldDescriptor field = option.isParenthesized()
                     ? null
@@ -273,11 +275,16 @@ final class DescriptorBuilder {
                     ? null
                     : optionValue(field, option.getValue().toString());
             if (value == null) {
-                customOptions.add(path + " " + option);
-                parameters.computeIfAbsent(path, _ -> new TreeMap<>()).putAll(MetaOptions.read(option));
+                custom.add(option);
             } else {
                 target.get().setField(field, value);
             }
+        }
+        if (!custom.isEmpty()) {
+            OptionValues values = OptionValues.of(custom);
+            values.names()
+                    .forEach(name -> values.print(name).forEach(value -> CustomOptions.add(target.get(), name, value)));
+            parameters.put(path, MetaOptions.read(values));
         }
     }
 

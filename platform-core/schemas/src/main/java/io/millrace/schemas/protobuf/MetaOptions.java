@@ -1,11 +1,10 @@
 package io.millrace.schemas.protobuf;
 
-import com.squareup.wire.schema.internal.parser.OptionElement;
-import java.util.Collections;
-import java.util.List;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The {@code params} of Confluent's options for messages and fields, which carry what Protobuf's types cannot. */
 public final class MetaOptions {
@@ -13,10 +12,24 @@ public final class MetaOptions {
     /** The import that declares the options. */
     public static final String FILE = "confluent/meta.proto";
 
-    private static final String MESSAGE = "confluent.message_meta";
-    private static final String FIELD = "confluent.field_meta";
+    private static final String MESSAGE = "(confluent.message_meta)";
+    private static final String FIELD = "(confluent.field_meta)";
 
     private MetaOptions() {}
+
+    private static final class Declarations {
+        static final FileDescriptor DESCRIPTOR = new ProtoLinker(Map.of()).dependency(FILE);
+    }
+
+    /** Returns the built-in {@link #FILE}. */
+    static FileDescriptor declarations() {
+        return Declarations.DESCRIPTOR;
+    }
+
+    /** Whether a custom option, whose name has its parentheses, is one of Confluent's. */
+    static boolean isMeta(String option) {
+        return option.startsWith("(confluent.");
+    }
 
     /** Returns the option as it follows the keyword {@code option}. */
     public static String forMessage(Map<String, String> parameters) {
@@ -32,22 +45,17 @@ public final class MetaOptions {
         return parameters.entrySet().stream()
                 .map(entry -> "\n    {key: " + ProtoPrinter.quote(entry.getKey()) + ", value: "
                         + ProtoPrinter.quote(entry.getValue()) + "}")
-                .collect(Collectors.joining(",", "(" + option + ") = {params: [", "]}"));
+                .collect(Collectors.joining(",", option + " = {params: [", "]}"));
     }
 
-    /** Returns the parameters; empty for any other option. */
-    static Map<String, String> read(OptionElement option) {
+    /** Returns the parameters among an element's options. */
+    static Map<String, String> read(OptionValues options) {
         Map<String, String> parameters = new TreeMap<>();
-        if (List.of(MESSAGE, FIELD).contains(option.getName()) && option.getValue() instanceof Map<?, ?> meta) {
-            Object params = meta.get("params");
-            for (Object item : params instanceof List<?> list ? list : Collections.singletonList(params)) {
-                if (item instanceof Map<?, ?> entry
-                        && entry.get("key") instanceof String key
-                        && entry.get("value") instanceof String value) {
-                    parameters.put(key, value);
-                }
-            }
-        }
+        Stream.of(MESSAGE, FIELD)
+                .flatMap(options::messages)
+                .flatMap(meta -> meta.messages("params"))
+                .forEach(entry -> entry.strings("key")
+                        .forEach(key -> entry.strings("value").forEach(value -> parameters.put(key, value))));
         return parameters;
     }
 }

@@ -6,20 +6,16 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A linked {@code .proto} file.
  *
- * @param customOptions the options in parentheses with their places, which the descriptor does not hold
  * @param parameters the {@link MetaOptions} of the file and its imports, by the full name of a message or field
  */
-record ProtoFile(FileDescriptor descriptor, Set<String> customOptions, Map<String, Map<String, String>> parameters) {
+record ProtoFile(FileDescriptor descriptor, Map<String, Map<String, String>> parameters) {
 
-    /** Returns the descriptor as protoc writes it: every field has its type, and type names are fully qualified. */
+    /** Returns the descriptor in which every field has its type, and names are fully qualified, as protoc writes them. */
     FileDescriptorProto qualified() {
         FileDescriptorProto.Builder file = descriptor.toProto().toBuilder();
         descriptor.getMessageTypes().forEach(message -> file.setMessageType(message.getIndex(), qualify(message)));
@@ -31,27 +27,12 @@ record ProtoFile(FileDescriptor descriptor, Set<String> customOptions, Map<Strin
                                 .getMethodBuilder(method.getIndex())
                                 .setInputType("." + method.getInputType().getFullName())
                                 .setOutputType("." + method.getOutputType().getFullName())));
-        return file.build();
+        return new CustomOptions(descriptor).qualify(file.build());
     }
 
-    /** Returns a value that is equal for files that differ only in the order of their imports and fields. */
-    FileDescriptorProto normalized() {
-        FileDescriptorProto.Builder file = qualified().toBuilder();
-        List<String> imports = file.getDependencyList().stream().sorted().toList();
-        List<Integer> publicImports = file.getPublicDependencyList().stream()
-                .map(index -> imports.indexOf(file.getDependency(index)))
-                .sorted()
-                .toList();
-        file.clearDependency().addAllDependency(imports).clearPublicDependency().addAllPublicDependency(publicImports);
-        file.getMessageTypeBuilderList().forEach(ProtoFile::sortFields);
-        return file.build();
-    }
-
-    private static void sortFields(DescriptorProto.Builder message) {
-        List<FieldDescriptorProto> fields = message.getFieldList().stream()
-                .sorted(Comparator.comparingInt(FieldDescriptorProto::getNumber))
-                .toList();
-        message.clearField().addAllField(fields).getNestedTypeBuilderList().forEach(ProtoFile::sortFields);
+    /** Returns the descriptor for clients, whose libraries read custom options only in their binary form. */
+    FileDescriptorProto compiled() {
+        return new CustomOptions(descriptor, MetaOptions.declarations()).compile(qualified());
     }
 
     private static DescriptorProto qualify(Descriptor type) {
@@ -69,6 +50,9 @@ record ProtoFile(FileDescriptor descriptor, Set<String> customOptions, Map<Strin
             proto.setTypeName("." + field.getMessageType().getFullName());
         } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
             proto.setTypeName("." + field.getEnumType().getFullName());
+        }
+        if (field.hasDefaultValue() && field.getDefaultValue() instanceof Number) {
+            proto.setDefaultValue(OptionValues.number(proto.getDefaultValue()));
         }
         if (field.isExtension()) {
             proto.setExtendee("." + field.getContainingType().getFullName());

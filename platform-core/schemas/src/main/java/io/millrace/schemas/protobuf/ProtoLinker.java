@@ -77,14 +77,18 @@ final class ProtoLinker {
                     proto.getDependencyList().stream().map(this::dependency).toArray(FileDescriptor[]::new);
             String scope = proto.getPackage().isEmpty() ? "" : proto.getPackage() + ".";
             builder.parameters().forEach((path, values) -> parameters.put(scope + path, values));
-            return new ProtoFile(FileDescriptor.buildFrom(proto, dependencies), builder.customOptions(), parameters);
+            return new ProtoFile(FileDescriptor.buildFrom(proto, dependencies), parameters);
         } catch (DescriptorValidationException | RuntimeException e) {
+            if (e instanceof IllegalStateException
+                    && Objects.toString(e.getMessage()).contains(": edition is not")) {
+                throw new InvalidSchemaException(ProtoPrinter.NO_EDITIONS, e);
+            }
             throw new InvalidSchemaException(
                     Objects.toString(e.getMessage(), e.toString()).replace(" in " + ROOT + ":", " at "), e);
         }
     }
 
-    private FileDescriptor dependency(String name) {
+    FileDescriptor dependency(String name) {
         if (!imports.containsKey(name) && WELL_KNOWN.containsKey(name)) {
             return WELL_KNOWN.get(name);
         }

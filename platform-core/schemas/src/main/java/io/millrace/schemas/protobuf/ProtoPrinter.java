@@ -6,8 +6,9 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.DescriptorProtos.UninterpretedOption;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.millrace.schemas.format.InvalidSchemaException;
@@ -16,9 +17,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Prints a descriptor as a {@code .proto} file. Custom options are omitted, because a descriptor does not name them. */
+/** Prints a descriptor as a {@code .proto} file. Options that it holds as unknown fields have no name, and are omitted. */
 final class ProtoPrinter {
+
+    static final String NO_EDITIONS = "editions are not supported; use proto2 or proto3";
 
     private final StringBuilder text = new StringBuilder();
     private final boolean isProto3;
@@ -31,7 +35,7 @@ final class ProtoPrinter {
     /** @throws InvalidSchemaException if the file uses editions or groups */
     static String print(FileDescriptorProto file) {
         if (file.hasEdition()) {
-            throw new InvalidSchemaException("editions are not supported; use proto2 or proto3");
+            throw new InvalidSchemaException(NO_EDITIONS);
         }
         ProtoPrinter printer = new ProtoPrinter(file.getSyntax().equals("proto3"));
         printer.file(file);
@@ -57,9 +61,7 @@ final class ProtoPrinter {
     private void message(DescriptorProto message) {
         // Records select a nested message by its index, so a map entry before one stays an explicit message.
         List<DescriptorProto> nested = message.getNestedTypeList();
-        List<DescriptorProto> mapEntries = nested.reversed().stream()
-                .takeWhile(type -> type.getOptions().getMapEntry() && type.getFieldCount() == 2)
-                .toList();
+        List<DescriptorProto> mapEntries = trailingMapEntries(message);
         block("message " + message.getName(), () -> {
             optionLines(message.getOptions());
             message.getFieldList().stream()
@@ -79,6 +81,13 @@ final class ProtoPrinter {
         });
     }
 
+    /** Returns the map entries that no other nested message follows. */
+    static List<DescriptorProto> trailingMapEntries(DescriptorProto message) {
+        return message.getNestedTypeList().reversed().stream()
+                .takeWhile(type -> type.getOptions().getMapEntry() && type.getFieldCount() == 2)
+                .toList();
+    }
+
     private static boolean isInOneOf(FieldDescriptorProto field) {
         return field.hasOneofIndex() && !field.getProto3Optional();
     }
@@ -88,9 +97,10 @@ final class ProtoPrinter {
                 .filter(field -> isInOneOf(field) && field.getOneofIndex() == index)
                 .toList();
         if (!fields.isEmpty()) {
-            block(
-                    "oneof " + message.getOneofDecl(index).getName(),
-                    () -> fields.forEach(field -> field(field, type(field))));
+            block("oneof " + message.getOneofDecl(index).getName(), () -> {
+                optionLines(message.getOneofDecl(index).getOptions());
+                fields.forEach(field -> field(field, type(field)));
+            });
         }
     }
 
@@ -154,13 +164,21 @@ final class ProtoPrinter {
     }
 
     private void service(ServiceDescriptorProto service) {
-        block(
-                "service " + service.getName(),
-                () -> service.getMethodList()
-                        .forEach(method -> line("rpc " + method.getName()
-                                + " (" + (method.getClientStreaming() ? "stream " : "") + method.getInputType()
-                                + ") returns ("
-                                + (method.getServerStreaming() ? "stream " : "") + method.getOutputType() + ");")));
+        block("service " + service.getName(), () -> {
+            optionLines(service.getOptions());
+            service.getMethodList().forEach(this::method);
+        });
+    }
+
+    private void method(MethodDescriptorProto method) {
+        String signature = "rpc " + method.getName()
+                + " (" + (method.getClientStreaming() ? "stream " : "") + method.getInputType()
+                + ") returns (" + (method.getServerStreaming() ? "stream " : "") + method.getOutputType() + ")";
+        if (options(method.getOptions()).isEmpty()) {
+            line(signature + ";");
+        } else {
+            block(signature, () -> optionLines(method.getOptions()));
+        }
     }
 
     private static String range(int first, int last) {
@@ -176,13 +194,28 @@ final class ProtoPrinter {
     private static List<String> options(Message options) {
         List<String> assignments = new ArrayList<>();
         options.getAllFields().forEach((field, value) -> {
-            if (value instanceof String string) {
-                assignments.add(field.getName() + " = " + quote(string));
-            } else if (value instanceof Boolean || value instanceof EnumValueDescriptor) {
-                assignments.add(field.getName() + " = " + value);
+            String name = field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
+            for (Object item : value instanceof List<?> items ? items : List.of(value)) {
+                assignments.add(
+                        item instanceof UninterpretedOption custom
+                                ? CustomOptions.name(custom) + " = " + custom.getAggregateValue()
+                                : name + " = " + value(item));
             }
         });
         return assignments;
+    }
+
+    private static String value(Object value) {
+        return switch (value) {
+            case String text -> quote(text);
+            case List<?> items ->
+                items.stream().map(ProtoPrinter::value).toList().toString();
+            case Message message ->
+                message.getAllFields().entrySet().stream()
+                        .map(member -> member.getKey().getName() + ": " + value(member.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            default -> value.toString();
+        };
     }
 
     private static String inBrackets(List<String> options) {

@@ -5,6 +5,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.millrace.api.schema.JsonStyle;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,11 +32,13 @@ public final class ProtobufSchema implements ParsedSchema {
 
     private final String text;
     private final ProtoFile file;
+    private final Map<String, String> imports;
     private final boolean wasSerialized;
 
-    private ProtobufSchema(String text, ProtoFile file, boolean wasSerialized) {
+    private ProtobufSchema(String text, Map<String, String> imports, boolean wasSerialized) {
         this.text = text;
-        this.file = file;
+        this.file = new ProtoLinker(imports).link(text);
+        this.imports = imports;
         this.wasSerialized = wasSerialized;
     }
 
@@ -45,13 +49,16 @@ public final class ProtobufSchema implements ParsedSchema {
      */
     public static ProtobufSchema parse(String text, Map<String, String> imports) {
         boolean isSerialized = BASE64.matcher(text).matches();
-        String source = isSerialized ? ProtoPrinter.print(deserialize(text)) : text;
-        return new ProtobufSchema(source, new ProtoLinker(imports).link(source), isSerialized);
+        return new ProtobufSchema(isSerialized ? ProtoPrinter.print(deserialize(text)) : text, imports, isSerialized);
     }
 
+    /** Of the custom options, only Confluent's are read. Its registry drops the others, too. */
     private static FileDescriptorProto deserialize(String base64) {
         try {
-            return FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64));
+            ExtensionRegistry meta = new CustomOptions(MetaOptions.declarations()).declarations();
+            FileDescriptorProto file =
+                    FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64), meta);
+            return CustomOptions.retain(file, _ -> false);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new InvalidSchemaException("it is neither a .proto file nor a FileDescriptorProto in Base64", e);
         }
@@ -70,7 +77,7 @@ public final class ProtobufSchema implements ParsedSchema {
     @Override
     public String text(TextFormat format) {
         return format == TextFormat.SERIALIZED
-                ? Base64.getEncoder().encodeToString(file.qualified().toByteArray())
+                ? Base64.getEncoder().encodeToString(file.compiled().toByteArray())
                 : text;
     }
 
@@ -85,15 +92,31 @@ public final class ProtobufSchema implements ParsedSchema {
         return types.stream().flatMap(type -> Stream.concat(Stream.of(type), withNestedTypes(type.getNestedTypes())));
     }
 
+    /** A serializer that normalizes does not count map entries in the indexes of its records. */
+    @Override
+    public ProtobufSchema normalized() {
+        FileDescriptorProto qualified = file.qualified();
+        FileDescriptorProto moved = NormalForm.withMapEntriesLast(qualified);
+        return moved.equals(qualified) ? this : new ProtobufSchema(ProtoPrinter.print(moved), imports, wasSerialized);
+    }
+
+    @Override
+    public Object canonicalForm(boolean normalize) {
+        return normalize ? NormalForm.of(file.qualified(), true) : file.qualified();
+    }
+
     /**
-     * Always normalizes, because a client has only the compiled form of the file that somebody else registered as text.
-     * Custom options count unless they were lost with the conversion from a descriptor.
+     * Always ignores the order of fields, because a client has only the compiled form of the file that somebody else
+     * registered as text. Custom options count unless they were lost with the conversion from a descriptor.
      */
     @Override
     public boolean isSameAs(ParsedSchema stored, boolean normalize) {
-        ProtoFile other = ((ProtobufSchema) stored).file;
-        return file.normalized().equals(other.normalized())
-                && (wasSerialized || file.customOptions().equals(other.customOptions()));
+        Function<FileDescriptorProto, FileDescriptorProto> form = qualified -> NormalForm.of(
+                wasSerialized ? CustomOptions.retain(qualified, MetaOptions::isMeta) : qualified, normalize);
+        FileDescriptorProto ours = file.qualified();
+        FileDescriptorProto theirs = form.apply(((ProtobufSchema) stored).file.qualified());
+        return theirs.equals(form.apply(ours))
+                || (normalize && theirs.equals(form.apply(NormalForm.withMapEntriesLast(ours))));
     }
 
     @Override

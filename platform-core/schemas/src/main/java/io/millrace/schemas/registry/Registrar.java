@@ -19,9 +19,11 @@ public final class Registrar {
     private static final int MAX_PROBLEMS = 20;
 
     private final SchemaParser parser;
+    private final SchemaTexts texts;
 
     public Registrar(SchemaParser parser) {
         this.parser = parser;
+        this.texts = new SchemaTexts(parser);
     }
 
     /** Whether the subject names a Confluent schema context. Each context has its own ids, so none is supported. */
@@ -64,8 +66,8 @@ public final class Registrar {
                     "the schema is incompatible with subject " + subject + ", whose compatibility level is "
                             + state.effectiveConfig(subject).compatibility() + ": " + String.join("; ", problems));
         }
-        SchemaSource source = request.source()
-                .withText(parser.parseRequested(state, request.source(), true).text());
+        SchemaSource source =
+                request.source().withText(texts.choose(state, request.source(), normalizes(state, request)));
         int id = state.idOf(source).orElseGet(() -> nextId(state));
         return put(new SubjectVersion(subject, number, id, source, false, Map.of()));
     }
@@ -142,19 +144,25 @@ public final class Registrar {
     private Optional<SubjectVersion> find(RegistryState state, Registration request, List<SubjectVersion> versions) {
         SchemaSource source = request.source();
         ParsedSchema schema = parser.parseRequested(state, source, false);
-        boolean normalize = request.normalize()
-                || Boolean.TRUE.equals(state.effectiveConfig(request.subject()).normalize());
+        boolean normalize = normalizes(state, request);
         Set<Reference> references = Set.copyOf(source.references());
         List<SubjectVersion> candidates = versions.reversed().stream()
                 .filter(version -> version.source().type() == source.type()
-                        && Set.copyOf(version.source().references()).equals(references))
+                        && (references.isEmpty()
+                                || Set.copyOf(version.source().references()).equals(references)))
                 .toList();
         return candidates.stream()
-                .filter(version -> version.source().text().equals(schema.text()))
+                .filter(version -> version.source().text().equals(schema.text())
+                        && version.source().references().isEmpty() == references.isEmpty())
                 .findFirst()
                 .or(() -> candidates.stream()
                         .filter(version -> isSame(state, schema, version, normalize))
                         .findFirst());
+    }
+
+    private static boolean normalizes(RegistryState state, Registration request) {
+        return request.normalize()
+                || Boolean.TRUE.equals(state.effectiveConfig(request.subject()).normalize());
     }
 
     private boolean isSame(RegistryState state, ParsedSchema schema, SubjectVersion version, boolean normalize) {

@@ -3,6 +3,7 @@ package io.millrace.schemas.protobuf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.DescriptorProtos.Edition;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -64,6 +65,55 @@ class ProtobufSchemaTest {
                 .isTrue();
         assertThat(parse(ORDER.replace("\"key\"", "\"pii\"")).isSameAs(text, false))
                 .isFalse();
+    }
+
+    @Test
+    void tagsSurviveInASerializedSchemaBecauseEncryptionRulesSelectFieldsByThem() {
+        ProtobufSchema tagged = parse(parse(ORDER).text(TextFormat.SERIALIZED));
+        ProtobufSchema retagged =
+                parse(parse(ORDER.replace("\"key\"", "\"pii\"")).text(TextFormat.SERIALIZED));
+
+        assertThat(tagged.text()).contains("int64 order_id = 1 [(confluent.field_meta) = {tags: [\"key\"]}];");
+        assertThat(retagged.isSameAs(tagged, true)).isFalse();
+    }
+
+    @Test
+    void aSerializedSchemaIsTheSameAsItsTextWithOtherCustomOptions() {
+        ProtobufSchema text = proto3("""
+            import "google/protobuf/descriptor.proto";
+            extend google.protobuf.MessageOptions { int32 weight = 5000; }
+            message M { option (weight) = 7; option (undeclared) = 1; }
+            service S { option deprecated = true; rpc Get (M) returns (M) { option idempotency_level = IDEMPOTENT; } }
+            """);
+        byte[] serialized = Base64.getDecoder().decode(text.text(TextFormat.SERIALIZED));
+
+        assertThat(HexFormat.of().formatHex(serialized))
+                .as("options with field 5000 = 7")
+                .contains("3a04" + "c0b802" + "07");
+        assertThat(parse(text.text(TextFormat.SERIALIZED)).isSameAs(text, false))
+                .isTrue();
+    }
+
+    @Test
+    void confluentsTypesNeedNoReference() {
+        ProtobufSchema schema =
+                proto3("import 'confluent/type/variant.proto'; message M { confluent.type.Variant v = 1; }");
+
+        assertThat(decode(schema, "00" + "0a06" + "0a0101" + "120104"))
+                .isEqualTo("{\"v\":{\"metadata\":\"AQ==\",\"value\":\"BA==\"}}");
+    }
+
+    @Test
+    void editionsAreRefusedByName() {
+        FileDescriptorProto compiled = FileDescriptorProto.newBuilder()
+                .setSyntax("editions")
+                .setEdition(Edition.EDITION_2023)
+                .build();
+
+        for (String text : List.of(
+                "edition = \"2023\"; message M {}", Base64.getEncoder().encodeToString(compiled.toByteArray()))) {
+            assertThatThrownBy(() -> parse(text)).hasMessage("editions are not supported; use proto2 or proto3");
+        }
     }
 
     @Test

@@ -55,7 +55,7 @@ class RestApiTest {
     void normalizingIgnoresTheOrderOfMembers() {
         ok("POST /subjects/a/versions", schema("{'type':'int','x':1,'y':2}"));
 
-        assertThat(error("POST /subjects/a", schema("{'type':'int','y':2,'x':1}")))
+        assertThat(error("POST /subjects/a", schema("{'type':'int','y':1,'x':2}")))
                 .startsWith("40403");
         assertThat(ok("POST /subjects/a?normalize=true", schema("{'type':'int','y':2,'x':1}")))
                 .contains("'id':1");

@@ -1,0 +1,62 @@
+package io.millrace.schemas.registry;
+
+import io.millrace.schemas.format.ParsedSchema;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the text of a new version. A schema that another subject has in a different form gets that subject's text,
+ * and so its id. Thread-safe.
+ */
+final class SchemaTexts {
+
+    private final SchemaParser parser;
+    /** The hashes of the stored schemas' canonical forms, so that each is parsed once and not for every new version. */
+    private final Map<SchemaSource, Optional<Integer>> hashes = Collections.synchronizedMap(new WeakHashMap<>());
+
+    SchemaTexts(SchemaParser parser) {
+        this.parser = parser;
+    }
+
+    /** @throws RegistryException if the schema is invalid */
+    String choose(RegistryState state, SchemaSource source, boolean normalize) {
+        ParsedSchema given = parser.parseRequested(state, source, true);
+        ParsedSchema schema = normalize ? SchemaParser.guarded(source.type(), given::normalized) : given;
+        Object form = schema.canonicalForm(normalize);
+        // A form that is the text itself is found by the registry's index.
+        if (form.equals(schema.text())
+                || candidates(state, source)
+                        .anyMatch(version -> version.source().text().equals(schema.text()))) {
+            return schema.text();
+        }
+        Optional<Integer> hash = Optional.of(schema.canonicalForm(true).hashCode());
+        return candidates(state, source)
+                .filter(version -> hash.equals(hashes.computeIfAbsent(version.source(), stored -> hash(state, stored))))
+                .filter(version ->
+                        form.equals(parser.parseStored(state, version.source()).canonicalForm(normalize)))
+                .min(Comparator.comparingInt(SubjectVersion::id))
+                .map(version -> version.source().text())
+                .orElse(schema.text());
+    }
+
+    /** Returns the versions that differ from the source at most in their text. */
+    private static Stream<SubjectVersion> candidates(RegistryState state, SchemaSource source) {
+        return state.subjects("")
+                .flatMap(subject -> state.versions(subject, true).stream())
+                .filter(version -> version.source().withText(source.text()).equals(source));
+    }
+
+    private Optional<Integer> hash(RegistryState state, SchemaSource stored) {
+        try {
+            return Optional.of(
+                    parser.parseStored(state, stored).canonicalForm(true).hashCode());
+        } catch (RegistryException _) {
+            // An invalid version from another registry must not block other subjects.
+            return Optional.empty();
+        }
+    }
+}
