@@ -243,7 +243,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     self.id(), dirs), coordinators.transactions(),
                     Stream.concat(coordinators.handlers().stream(), Stream.of(new DescribeQuorum(self.id(), cluster::quorum, others),
                             new UnregisterBroker(metadata, cluster::removeFromQuorum, cluster::missingMajority))).toList(), security.authorizer());
-            coordinators.connect(handlers);
+            coordinators.connect(handlers, security.authorizer());
             Quotas quotas = new Quotas(() -> metadata.image().quotas(), config.quotaWindows());
             for (int i = 0; i < clients.size(); i++) {
                 HostPort toThese = BrokerConfig.advertised(clients.get(i), outer.get(i).address());
@@ -399,7 +399,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, cluster::stalls, security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */

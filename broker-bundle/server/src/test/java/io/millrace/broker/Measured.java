@@ -25,6 +25,12 @@ final class Measured implements Meters {
         return value;
     }
 
+    static double orZero(BrokerServer broker, String name) {
+        Measured measured = new Measured();
+        broker.meters().tell(measured);
+        return measured.values.getOrDefault(name, 0.0);
+    }
+
     @Override
     public void counter(Meter meter, Tags tags, LongSupplier total) {
         values.merge(meter.name(), (double) total.getAsLong(), Double::sum);

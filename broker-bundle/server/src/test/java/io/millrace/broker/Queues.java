@@ -32,11 +32,15 @@ final class Queues implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
 
     final Admin admin;
-    private final String bootstrap;
+    private final Map<String, Object> connection;
 
     Queues(String bootstrap) {
-        this.bootstrap = bootstrap;
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this(Map.of("bootstrap.servers", bootstrap));
+    }
+
+    Queues(Map<String, String> connection) {
+        this.connection = Map.copyOf(connection);
+        this.admin = Admin.create(this.connection);
     }
 
     /** Creates a topic with one partition, and a group that starts at its beginning. */
@@ -60,7 +64,7 @@ final class Queues implements AutoCloseable {
 
     KafkaProducer<String, String> producer(String... settings) {
         Map<String, Object> all = pairs(settings);
-        all.put("bootstrap.servers", bootstrap);
+        all.putAll(connection);
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
@@ -72,15 +76,8 @@ final class Queues implements AutoCloseable {
 
     KafkaShareConsumer<String, String> member(String group, String... settings) {
         Map<String, Object> all = pairs(settings);
-        all.putAll(Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "group.id",
-                group,
-                "share.acknowledgement.mode",
-                "explicit",
-                "fetch.max.wait.ms",
-                "20"));
+        all.putAll(connection);
+        all.putAll(Map.of("group.id", group, "share.acknowledgement.mode", "explicit", "fetch.max.wait.ms", "20"));
         KafkaShareConsumer<String, String> member =
                 new KafkaShareConsumer<>(all, new StringDeserializer(), new StringDeserializer());
         member.subscribe(List.of(group));

@@ -1,7 +1,9 @@
 package io.millrace.broker.local;
 
 import io.millrace.api.broker.GroupMember;
+import io.millrace.api.health.HealthCheck;
 import io.millrace.api.metrics.Meters;
+import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.coordinator.Clockwork;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.group.GroupCoordinator;
@@ -18,6 +20,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /** The coordinators of groups and transactions of this node. Close them before the logs. */
@@ -57,8 +60,12 @@ public final class Coordinators implements AutoCloseable {
     }
 
     /** Share groups send requests to this node, too. */
-    public void connect(Handlers table) {
-        shares.connect(table::handle, table.metrics().traffic());
+    public void connect(Handlers table, Optional<Authorizer> authorizer) {
+        shares.connect(table::handle, table.metrics().traffic(), authorizer);
+    }
+
+    public HealthCheck health() {
+        return shares.health();
     }
 
     /** @see TransactionCoordinator#verifyPartitions */

@@ -55,7 +55,8 @@ final class ConfigRules {
      */
     static Map<String, String> check(ConfigResource resource, Map<String, String> before, Map<String, String> after, NodeSettings settings) {
         Map<String, String> checked = new HashMap<>();
-        after.forEach((name, value) -> checked.put(name, value.equals(before.get(name)) ? value : key(resource.type(), name).check(value)));
+        after.forEach((name, value) -> checked.put(name, value.equals(before.get(name))
+                || (resource.type() == ConfigResource.Type.GROUP && name.equals(GroupKeys.COPY_PRINCIPAL)) ? value : key(resource.type(), name).check(value)));
         switch (resource.type()) {
             case GROUP -> GroupKeys.checkTogether(checked, settings);
             case CLIENT_METRICS -> ClientMetricsKeys.checkTogether(checked);

@@ -40,6 +40,8 @@ final class ActivePartition {
     final Set<ShareSession> sessions = ConcurrentHashMap.newKeySet();
     /** In ticks. Guarded by the group's lock. */
     long unusedSince;
+    /** Why dead letters are stuck, or null. Set by the {@link DeadLetterWriter}. */
+    volatile String deadLetterFailure;
 
     private final ActiveGroup group;
     private final ShareContext context;
@@ -75,7 +77,10 @@ final class ActivePartition {
             try (LogBatches batches = new LogBatches(led.log(), settings, this::onMalformed)) {
                 Acquisition acquisition = state.acquire(demand, batches, settings.queue(), now);
                 return new Fetched(
-                        batches.records(), acquisition.ranges(), acquisition.records(), acquisition.wasCutShort());
+                        batches.records(),
+                        acquisition.ranges(),
+                        acquisition.records(),
+                        acquisition.wasCutShort() || state.isLastAttemptDue(settings.queue(), batches.limit()));
             } catch (OffsetOutOfRangeException _) {
                 // Retention has just moved the start, which the next attempt sees; or the group is ahead of the log.
                 return new Fetched(
@@ -85,6 +90,11 @@ final class ActivePartition {
                         state.start() < led.log().startOffset());
             }
         });
+    }
+
+    boolean isLastAttemptDue() {
+        GroupSettings settings = group.settings();
+        return !closed && query(current -> current.isLastAttemptDue(settings.queue(), settings.limit(led.log())));
     }
 
     /** Returns about how many bytes a fetch would find, up to {@code max}. */
@@ -132,6 +142,11 @@ final class ActivePartition {
             return null;
         });
         wake.run();
+    }
+
+    /** @see SharePartition#onDeadLetterRefused */
+    boolean onDeadLetterRefused(long offset) {
+        return change((_, _) -> state.onDeadLetterRefused(offset));
     }
 
     private <T> T change(BiFunction<GroupSettings, Now, T> change) {

@@ -3,6 +3,7 @@ package io.millrace.broker.share;
 import io.millrace.broker.log.NativeLz4;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.share.queue.SharePartition;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,6 +36,7 @@ final class DeadLetterBatch {
     private final String group;
     private final PartitionLog log;
     private final boolean copies;
+    private final boolean compacted;
     private final int maxBytes;
     private final long now;
     private final List<SimpleRecord> letters = new ArrayList<>();
@@ -42,12 +44,14 @@ final class DeadLetterBatch {
 
     /**
      * @param copies whether a letter has the record's key, value and headers
+     * @param compacted whether the dead-letter topic is compacted
      * @param maxBytes the largest batch that the dead-letter topic accepts
      */
-    DeadLetterBatch(String group, PartitionLog log, boolean copies, int maxBytes, long now) {
+    DeadLetterBatch(String group, PartitionLog log, boolean copies, boolean compacted, int maxBytes, long now) {
         this.group = group;
         this.log = log;
         this.copies = copies;
+        this.compacted = compacted;
         this.maxBytes = maxBytes;
         this.now = now;
     }
@@ -142,11 +146,14 @@ final class DeadLetterBatch {
         headers.add(header(
                 "message",
                 range.rejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."));
-        return new SimpleRecord(
-                now,
-                original == null ? null : original.key(),
-                original == null ? null : original.value(),
-                headers.toArray(Header[]::new));
+        ByteBuffer key = original == null ? null : original.key();
+        ByteBuffer value = original == null ? null : original.value();
+        if (compacted && key == null) {
+            // Such a topic refuses a record without a key, and deletes one without a value.
+            key = StandardCharsets.UTF_8.encode(group + "/" + log.topicPartition() + "@" + offset);
+            value = value == null ? ByteBuffer.allocate(0) : value;
+        }
+        return new SimpleRecord(now, key, value, headers.toArray(Header[]::new));
     }
 
     private static Header header(String name, Object value) {

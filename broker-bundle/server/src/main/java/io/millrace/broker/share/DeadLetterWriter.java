@@ -1,5 +1,6 @@
 package io.millrace.broker.share;
 
+import io.millrace.broker.access.Caller;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
@@ -8,15 +9,22 @@ import io.millrace.broker.share.queue.SharePartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +47,7 @@ final class DeadLetterWriter {
     private final ShareContext context;
     private final AtomicBoolean running = new AtomicBoolean();
     /** Only the running thread uses it. */
-    private volatile String lastFailure;
+    private volatile int batchSize = MAX_RECORDS;
 
     DeadLetterWriter(ActiveGroup group, ShareContext context) {
         this.group = group;
@@ -58,16 +66,16 @@ final class DeadLetterWriter {
             boolean more = true;
             while (more && !group.isClosed()) {
                 more = false;
-                boolean failed = false;
+                boolean progressed = false;
                 for (ActivePartition partition : group.partitions()) {
-                    List<SharePartition.DeadLetters> letters = partition.query(state -> state.deadLetters(MAX_RECORDS));
+                    List<SharePartition.DeadLetters> letters = partition.query(state -> state.deadLetters(batchSize));
                     if (!letters.isEmpty() && !partition.isClosed()) {
                         more = true;
-                        failed |= !tryWrite(partition, letters);
+                        progressed |= tryWrite(partition, letters);
                     }
                 }
                 group.writer.flush();
-                if (failed) {
+                if (more && !progressed) {
                     Thread.sleep(RETRY_MS);
                 }
             }
@@ -78,41 +86,66 @@ final class DeadLetterWriter {
         }
     }
 
+    /** Returns whether the next attempt differs from this one, and so need not wait. */
     private boolean tryWrite(ActivePartition partition, List<SharePartition.DeadLetters> letters) {
         GroupSettings settings = group.settings();
         try {
             // If the setting was removed meanwhile, the records are archived like all later ones.
             partition.onDeadLettersWritten(
                     settings.deadLetterTopic().isEmpty() ? letters : write(partition, letters, settings));
-            lastFailure = null;
-            return true;
-        } catch (IOException | KafkaException e) {
-            context.meters().deadLetterFailures.increment();
-            if (!Objects.equals(e.getMessage(), lastFailure)) {
-                lastFailure = e.getMessage();
-                LOG.warn(
-                        "share group {}: cannot write to dead-letter topic {}, will retry: {}",
-                        group.id,
-                        settings.deadLetterTopic(),
-                        lastFailure);
+            if (!partition.query(SharePartition::hasRefusedDeadLetters)) {
+                partition.deadLetterFailure = null;
             }
+            batchSize = Math.min(MAX_RECORDS, 2 * batchSize);
+            return true;
+        } catch (InvalidRecordException
+                | CorruptRecordException
+                | RecordTooLargeException
+                | RecordBatchTooLargeException e) {
+            // One letter fails its whole batch, so the batches shrink until that letter is alone.
+            int count = letters.stream()
+                    .mapToInt(range -> (int) (range.last() - range.first() + 1))
+                    .sum();
+            if (count > 1) {
+                batchSize = count / 2;
+                return true;
+            }
+            onFailure(partition, settings, "the topic refuses them; change its settings: " + e.getMessage());
+            return partition.onDeadLetterRefused(letters.getFirst().first());
+        } catch (IOException | KafkaException e) {
+            onFailure(partition, settings, String.valueOf(e.getMessage()));
             return false;
         }
+    }
+
+    private void onFailure(ActivePartition partition, GroupSettings settings, String reason) {
+        context.meters().deadLetterFailures.increment();
+        if (partition.deadLetterFailure == null) {
+            LOG.warn(
+                    "{}: cannot write to dead-letter topic {}, will retry: {}",
+                    partition,
+                    settings.deadLetterTopic(),
+                    reason);
+        }
+        partition.deadLetterFailure = reason;
     }
 
     /** Writes one batch, and returns the letters that it holds. */
     private List<SharePartition.DeadLetters> write(
             ActivePartition source, List<SharePartition.DeadLetters> letters, GroupSettings settings)
             throws IOException {
+        checkMayCopy(settings, source.led.log().topicPartition().topic());
         TopicImage topic = topic(settings.deadLetterTopic());
         TopicPartition target = new TopicPartition(topic.name(), source.id.index() % topic.partitions());
-        int maxBytes = Integer.parseInt(topic.config()
-                .getOrDefault("max.message.bytes", context.metadata().settings().value("message.max.bytes")));
+        NodeSettings node = context.metadata().settings();
         DeadLetterBatch batch = new DeadLetterBatch(
                 group.id,
                 source.led.log(),
                 settings.copiesRecords(),
-                maxBytes,
+                topic.config()
+                        .getOrDefault("cleanup.policy", node.value("log.cleanup.policy"))
+                        .contains("compact"),
+                Integer.parseInt(topic.config().getOrDefault("max.message.bytes", node.value("message.max.bytes"))),
                 context.clock().millis());
         List<SharePartition.DeadLetters> written = batch.addAll(letters);
 
@@ -136,6 +169,22 @@ final class DeadLetterWriter {
         }
         written.forEach(range -> context.meters().deadLetters.add(range.last() - range.first() + 1));
         return written;
+    }
+
+    /** The group may start to read a topic at any time, so this cannot be checked when the settings change. */
+    private void checkMayCopy(GroupSettings settings, String topic) {
+        if (!settings.copiesRecords() || settings.copyPrincipal() == null) {
+            return;
+        }
+        String[] hostAndName = settings.copyPrincipal().split(" ", 2);
+        Caller caller = new Caller(
+                SecurityUtils.parseKafkaPrincipal(hostAndName[1]),
+                hostAndName[0],
+                context.authorizer().get().orElse(null));
+        if (!caller.may(AclOperation.READ, ResourceType.TOPIC, topic)) {
+            throw new TopicAuthorizationException(caller.name() + " has asked for copies but may not Read topic "
+                    + topic + "; grant that, or set errors.deadletterqueue.copy.record.enable again as a user who may");
+        }
     }
 
     private TopicImage topic(String name) {

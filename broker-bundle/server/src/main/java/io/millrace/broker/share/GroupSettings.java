@@ -13,13 +13,15 @@ import java.util.function.Function;
  *
  * @param offsetReset {@code latest}, {@code earliest} or {@code by_duration:} with an ISO 8601 duration
  * @param deadLetterTopic empty if there is none
+ * @param copyPrincipal the value of {@link GroupKeys#COPY_PRINCIPAL}; null if there is none
  */
 record GroupSettings(
         QueueSettings queue,
         boolean readsCommitted,
         String offsetReset,
         String deadLetterTopic,
-        boolean copiesRecords) {
+        boolean copiesRecords,
+        String copyPrincipal) {
 
     private static final String BY_DURATION = "by_duration:";
 
@@ -40,7 +42,8 @@ record GroupSettings(
                 value.apply("share.isolation.level").equalsIgnoreCase("read_committed"),
                 value.apply("share.auto.offset.reset"),
                 deadLetterTopic,
-                Boolean.parseBoolean(value.apply("errors.deadletterqueue.copy.record.enable")));
+                Boolean.parseBoolean(value.apply("errors.deadletterqueue.copy.record.enable")),
+                set.get(GroupKeys.COPY_PRINCIPAL));
     }
 
     /** Returns the offset up to which the group may read, exclusive. */

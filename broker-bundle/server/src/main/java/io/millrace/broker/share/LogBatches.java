@@ -5,6 +5,7 @@ import io.millrace.broker.share.queue.Batches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -19,7 +20,8 @@ import org.apache.kafka.common.record.internal.Records;
 
 /**
  * Reads the batches of a log for one acquisition. They pass through a reused buffer to be examined; those that are
- * delivered go to the socket as a slice of the segment file, if they are adjacent. Not thread-safe.
+ * delivered whole go to the socket as a slice of the segment file, if they are adjacent. Of any other batch, only the
+ * acquired records are sent. Not thread-safe.
  */
 final class LogBatches implements Batches, AutoCloseable {
 
@@ -34,7 +36,8 @@ final class LogBatches implements Batches, AutoCloseable {
     private static final int CONTROL = 0x20;
     private static final Queue<ByteBuffer> BUFFERS = new ArrayBlockingQueue<>(8);
 
-    private record Part(FileRecords slice, int position, int bytes) {}
+    /** @param copy the bytes of a {@link PartialBatch}; null for whole batches in the slice */
+    private record Part(FileRecords slice, int position, int bytes, ByteBuffer copy) {}
 
     private final PartitionLog log;
     private final boolean committed;
@@ -50,6 +53,8 @@ final class LogBatches implements Batches, AutoCloseable {
     private int buffered;
     private List<AbortedTransaction> aborted = List.of();
     private Entry current;
+    /** The offsets of the current batch that are to be delivered, relative to its first. */
+    private final BitSet acquired = new BitSet();
 
     /** @param malformed receives the offsets of records with a malformed delivery time, in ascending order */
     LogBatches(PartitionLog log, GroupSettings settings, Consumer<Long> malformed) {
@@ -66,6 +71,7 @@ final class LogBatches implements Batches, AutoCloseable {
 
     @Override
     public Batch at(long offset) {
+        addCurrent();
         while (true) {
             // Far ahead, the offset index is faster than walking.
             boolean walks = slice != null
@@ -136,26 +142,44 @@ final class LogBatches implements Batches, AutoCloseable {
     }
 
     @Override
-    public void deliver() {
+    public void deliver(long first, long last) {
+        acquired.set((int) (first - current.first), (int) (last - current.first) + 1);
+    }
+
+    private void addCurrent() {
+        if (acquired.isEmpty()) {
+            return;
+        }
+        ByteBuffer partial = acquired.cardinality() > current.last - current.first
+                ? null
+                : PartialBatch.of(bytes(current.position, current.bytes), acquired);
+        acquired.clear();
         Part previous = delivered.isEmpty() ? null : delivered.getLast();
-        if (previous != null
+        if (partial != null) {
+            delivered.add(new Part(slice, current.position, partial.remaining(), partial));
+        } else if (previous != null
+                && previous.copy == null
                 && previous.slice.equals(slice)
                 && previous.position + previous.bytes == current.position) {
-            delivered.set(delivered.size() - 1, new Part(slice, previous.position, previous.bytes + current.bytes));
+            delivered.set(
+                    delivered.size() - 1, new Part(slice, previous.position, previous.bytes + current.bytes, null));
         } else {
-            delivered.add(new Part(slice, current.position, current.bytes));
+            delivered.add(new Part(slice, current.position, current.bytes, null));
         }
     }
 
     /** Returns the delivered batches. */
     Records records() {
+        addCurrent();
         int total = delivered.stream().mapToInt(Part::bytes).sum();
-        if (delivered.size() == 1 && total > COPY_BYTES) {
+        if (delivered.size() == 1 && delivered.getFirst().copy == null && total > COPY_BYTES) {
             return delivered.getFirst().slice.slice(delivered.getFirst().position, total);
         }
         ByteBuffer copy = ByteBuffer.allocate(total);
         for (Part part : delivered) {
-            if (part.slice.equals(slice) && isBuffered(part.position, part.bytes)) {
+            if (part.copy != null) {
+                copy.put(part.copy);
+            } else if (part.slice.equals(slice) && isBuffered(part.position, part.bytes)) {
                 copy.put(buffer.slice(part.position - buffered, part.bytes));
             } else {
                 read(part.slice, part.position, copy.slice(copy.position(), part.bytes));

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidShareSessionEpochException;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -34,6 +35,16 @@ record ShareAcknowledge(ShareContext context, ShareSessions sessions) implements
         ShareAcknowledgeRequestData request =
                 call.as(ShareAcknowledgeRequest.class).data();
         sessions.admit(call, request.groupId(), request.memberId());
+        if (MemberPauses.isPause(request)) {
+            call.checkCluster(AclOperation.CLUSTER_ACTION);
+            context.pauses().grant(request);
+            return () -> {
+                Errors error = sessions.holdsRecords(request.groupId(), request.memberId())
+                        ? Errors.INVALID_RECORD_STATE
+                        : Errors.NONE;
+                return new ShareAcknowledgeResponse(new ShareAcknowledgeResponseData().setErrorCode(error.code()));
+            };
+        }
         if (request.shareSessionEpoch() == ShareRequestMetadata.INITIAL_EPOCH) {
             throw new InvalidShareSessionEpochException("only a fetch can open a share session");
         }

@@ -1,5 +1,6 @@
 package io.millrace.broker.share;
 
+import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
 import io.millrace.broker.metrics.Traffic;
@@ -30,9 +31,11 @@ record ShareContext(
         ClusterMetadata metadata,
         Brokers brokers,
         ShareStateClient states,
+        MemberPauses pauses,
         Clock clock,
         ShareMeters meters,
-        Supplier<Traffic> traffic) {
+        Supplier<Traffic> traffic,
+        Supplier<Optional<Authorizer>> authorizer) {
 
     Now now() {
         return new Now(clock.millis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));

@@ -1,6 +1,8 @@
 package io.millrace.broker.share;
 
+import io.millrace.api.health.HealthCheck;
 import io.millrace.api.metrics.Meters;
+import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.Traffic;
@@ -13,6 +15,7 @@ import io.millrace.broker.share.state.ShareStateClient;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The queue side of share groups on one node. It has no thread and no topic until a share group is used. */
@@ -24,13 +27,22 @@ public final class ShareGroups implements AutoCloseable {
     private final GroupCoordinator groups;
     private volatile Function<Call, Answer> handlers;
     private volatile Traffic traffic;
+    private volatile Optional<Authorizer> authorizer;
 
     public ShareGroups(ClusterMetadata metadata, Brokers others, GroupCoordinator groups, Clock clock) {
         Brokers brokers = new AllBrokers(metadata.self(), call -> handlers.apply(call), others);
         this.groups = groups;
         this.coordinator = new ShareCoordinator(metadata, clock);
         ShareStateClient states = new ShareStateClient(coordinator, brokers);
-        this.context = new ShareContext(metadata, brokers, states, clock, new ShareMeters(), () -> traffic);
+        this.context = new ShareContext(
+                metadata,
+                brokers,
+                states,
+                new MemberPauses(metadata, others),
+                clock,
+                new ShareMeters(),
+                () -> traffic,
+                () -> authorizer);
         this.sessions = new ShareSessions(context);
         groups.shareStates(states);
     }
@@ -50,9 +62,14 @@ public final class ShareGroups implements AutoCloseable {
      *
      * @param table serves the requests that this node sends to itself
      */
-    public void connect(Function<Call, Answer> table, Traffic counted) {
+    public void connect(Function<Call, Answer> table, Traffic counted, Optional<Authorizer> acls) {
         this.handlers = table;
         this.traffic = counted;
+        this.authorizer = acls;
+    }
+
+    public HealthCheck health() {
+        return new ShareHealth(sessions);
     }
 
     public void register(Meters meters) {

@@ -25,6 +25,7 @@ final class ShareSession {
 
     final ActiveGroup group;
     final String member;
+    final Isolation isolation;
 
     /** With the error that the member was last told. */
     private final Map<PartitionId, Errors> fetched = new LinkedHashMap<>();
@@ -34,9 +35,10 @@ final class ShareSession {
     private Runnable unbind = () -> {};
     private volatile boolean closed;
 
-    ShareSession(ActiveGroup group, String member) {
+    ShareSession(ActiveGroup group, String member, ShareContext context) {
         this.group = group;
         this.member = member;
+        this.isolation = new Isolation(this, context);
     }
 
     /** Starts at epoch 0 again, possibly on another connection. The member keeps its records. */
@@ -86,6 +88,12 @@ final class ShareSession {
             partition.sessions.add(this);
             attachments.put(partition.id, new Attachment(partition, partition.touch()));
         }
+    }
+
+    boolean holdsRecords() {
+        return attachments.values().stream()
+                .map(Attachment::partition)
+                .anyMatch(partition -> !partition.isClosed() && partition.query(state -> state.holdsRecords(member)));
     }
 
     boolean isClosed() {

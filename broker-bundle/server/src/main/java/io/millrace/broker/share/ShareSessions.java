@@ -49,7 +49,7 @@ final class ShareSessions {
                 started.start(this::retireIfUnused);
                 return started;
             });
-            session = new ShareSession(group, member);
+            session = new ShareSession(group, member, context);
             sessions.computeIfAbsent(groupId, _ -> new ConcurrentHashMap<>()).put(member, session);
             count++;
         }
@@ -69,6 +69,12 @@ final class ShareSessions {
             session.advance(epoch);
         }
         return session;
+    }
+
+    /** Whether the member holds records of this node, including those that a fetch is acquiring right now. */
+    boolean holdsRecords(String group, String member) {
+        ShareSession session = find(group, member);
+        return session != null && session.isolation.exclusively(session::holdsRecords);
     }
 
     private ShareSession find(String group, String member) {

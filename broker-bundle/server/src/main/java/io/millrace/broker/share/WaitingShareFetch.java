@@ -50,6 +50,7 @@ final class WaitingShareFetch {
     private long bytes;
     private long waitedNanos;
     private boolean hasNewError;
+    private Isolation.Turn turn;
     private volatile Thread thread;
     private volatile boolean cancelled;
 
@@ -82,12 +83,19 @@ final class WaitingShareFetch {
                 boolean last = deadline - System.nanoTime() <= 0;
                 Map<PartitionId, LedPartition> led = resolve(session, partitions);
                 List<ActivePartition> ready = attach(session, led);
-                boolean more = (last || hasMinBytes(ready)) && fetch(session, ready);
+                turn = Isolation.Turn.SHARED;
+                boolean more =
+                        (last || hasMinBytes(ready)) && session.isolation.exclusively(() -> fetch(session, ready));
                 if (records > 0 || last || hasNewError || led.isEmpty()) {
                     return;
                 }
-                // A partition may have got records before this thread was registered with it.
-                if (!more && !register(ready)) {
+                if (turn == Isolation.Turn.WAIT) {
+                    // It must not take the wake-ups of members that can use them.
+                    awaited.forEach(ActivePartition::stopWaiting);
+                    awaited.clear();
+                    park(TimeUnit.MILLISECONDS.toNanos(Isolation.CHECK_MS));
+                } else if (!more && !register(ready)) {
+                    // After a registration it looks again, because records may have arrived just before.
                     long pause = ready.size() < led.size() ? RETRY_MS : Long.MAX_VALUE;
                     for (ActivePartition partition : ready) {
                         pause = Math.min(pause, partition.query(state -> state.millisUntilDue(context.now())));
@@ -160,8 +168,14 @@ final class WaitingShareFetch {
 
     /** Returns whether another attempt may find records at once. */
     private boolean fetch(ShareSession session, List<ActivePartition> ready) {
-        boolean more = false;
-        for (ActivePartition partition : ready) {
+        turn = session.isolation.turn(ready);
+        if (turn == Isolation.Turn.WAIT) {
+            return false;
+        }
+        boolean alone = turn == Isolation.Turn.ALONE;
+        // Another member may take the last attempt first.
+        boolean more = alone;
+        for (ActivePartition partition : alone ? List.of(session.isolation.partition()) : ready) {
             if (records >= request.maxRecords() || bytes >= maxBytes) {
                 break;
             }
@@ -172,7 +186,8 @@ final class WaitingShareFetch {
                         request.shareAcquireMode() == RECORD_LIMIT,
                         request.batchSize(),
                         (int) (maxBytes - bytes),
-                        bytes == 0));
+                        bytes == 0,
+                        alone));
                 more |= fetched.more();
                 if (fetched.count() > 0) {
                     add(partition, fetched);

@@ -12,6 +12,7 @@ enum Defect {
     MEMBERS_CONFUSED("which does not hold it"),
     DELAY_OF_FIRST_RECORD_ONLY("delivered early"),
     BACKOFF_NOT_STORED("delivered during its back-off"),
+    LAST_ATTEMPT_WITH_OTHERS("has its last attempt with others"),
     ABORTED_RECORDS_VISIBLE("must not be delivered");
 
     final String symptom;

@@ -160,13 +160,16 @@ final class QueueSimulation {
     }
 
     private void acquire(String member) {
+        // In the other case the member holds records of other partitions.
+        boolean alone = random.nextInt(3) > 0 && !advance(leader).holdsRecords(member);
         Demand demand = new Demand(
                 member,
                 1 + random.nextInt(60),
                 random.nextBoolean(),
                 1 + random.nextInt(60),
                 1 + random.nextInt(1_000),
-                true);
+                true,
+                alone || defect == Defect.LAST_ATTEMPT_WITH_OTHERS);
         log.sent.clear();
         Acquisition acquisition = advance(leader).acquire(demand, log, settings, now());
         check(!demand.strict() || acquisition.records() <= demand.maxRecords(), -1, "is beyond the record limit");
@@ -179,10 +182,15 @@ final class QueueSimulation {
                 unfinished <= settings.maxWaiting() + settings.maxLocks() + 2L * SimulatedLog.MAX_BATCH,
                 -1,
                 "is beyond the memory bound");
+        check(log.sent.cardinality() == acquisition.records(), log.sent.nextSetBit(0), "is sent with other records");
         long previous = -1;
         for (Acquisition.Range range : acquisition.ranges()) {
             check(range.first() > previous, range.first(), "is out of order");
             check(range.deliveryCount() <= settings.deliveryLimit(), range.first(), "is beyond the delivery limit");
+            check(
+                    range.deliveryCount() < settings.deliveryLimit() || (alone && acquisition.records() == 1),
+                    range.first(),
+                    "has its last attempt with others");
             previous = range.last();
             LongStream.rangeClosed(range.first(), range.last()).forEach(offset -> onDelivery(member, offset));
             long split = random.nextLong(range.first(), range.last() + 1);
@@ -310,6 +318,8 @@ final class QueueSimulation {
             }
             if (written || defect == Defect.ARCHIVE_BEFORE_DEAD_LETTER) {
                 leader.state.onDeadLettersWritten(letters);
+            } else if (random.nextBoolean()) {
+                leader.state.onDeadLetterRefused(letters.first());
             }
         }
     }

@@ -58,7 +58,7 @@ final class SimulatedLog implements Batches {
     private final NavigableMap<Long, Entry> byLast = new TreeMap<>();
     private final Defect defect;
     private Entry current;
-    /** The offsets of the batches in the current response. */
+    /** The offsets in the current response. */
     final BitSet sent = new BitSet();
 
     long start;
@@ -113,7 +113,7 @@ final class SimulatedLog implements Batches {
     }
 
     @Override
-    public void deliver() {
-        sent.set((int) current.first, (int) current.last() + 1);
+    public void deliver(long first, long last) {
+        sent.set((int) Math.max(first, current.first), (int) Math.min(last, current.last()) + 1);
     }
 }

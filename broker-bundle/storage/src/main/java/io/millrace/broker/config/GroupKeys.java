@@ -16,6 +16,9 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
  */
 public final class GroupKeys {
 
+    /** Stored with a group's settings but not shown: the host and principal that set up its dead letters, separated by a space. */
+    public static final String COPY_PRINCIPAL = "millrace.deadletterqueue.principal";
+
     private static final Map<String, ConfigKey> KEYS = new TreeMap<>();
     private static final Map<String, Bounds> BOUNDS = new HashMap<>();
     private static final Map<String, String> NODE_KEYS = new HashMap<>();

@@ -122,6 +122,10 @@ public final class Acquisition {
     }
 
     private boolean acquire(Span span, long last) {
+        boolean lastAttempt = settings.isLastAttempt(span.count);
+        if (lastAttempt && !(demand.alone() && acquired.isEmpty())) {
+            return false;
+        }
         Span previous = acquired.isEmpty() ? null : acquired.getLast();
         long limit = span.count == 0 ? Long.MAX_VALUE : settings.redeliveryLimit(span.count, span.origin.size);
         if (previous == null) {
@@ -134,13 +138,14 @@ public final class Acquisition {
             if (bytes + batch.bytes() > demand.maxBytes() && (bytes > 0 || !demand.atLeastOneBatch())) {
                 return false;
             }
-            batches.deliver();
             batchDelivered = true;
             bytes += batch.bytes();
         }
         long upTo = demand.strict() || isolated ? Math.min(last, span.first + (maxRecords - records) - 1) : last;
         Span part = spans.cut(span, span.first, upTo);
+        batches.deliver(part.first, part.last);
         records += part.size();
+        part.lastAttempt = lastAttempt;
         boolean continues = previous != null && previous.last + 1 == part.first && previous.count == part.count + 1;
         if (part.count == 0) {
             continues = continues && (demand.strict() || previous.size() < demand.rangeSize());

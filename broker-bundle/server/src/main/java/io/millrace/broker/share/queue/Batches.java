@@ -9,8 +9,8 @@ public interface Batches {
     /** Returns the first batch before {@link #limit} that ends at or after the offset; null if there is none. */
     Batch at(long offset);
 
-    /** Adds the batch that {@link #at} returned last to the response. Called once per batch. */
-    void deliver();
+    /** Adds records of the batch that {@link #at} returned last to the response; {@code last} is inclusive. */
+    void deliver(long first, long last);
 
     /** Valid until the next one is returned. */
     interface Batch {

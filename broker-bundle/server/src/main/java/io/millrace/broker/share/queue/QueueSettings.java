@@ -23,6 +23,11 @@ public record QueueSettings(
         return Math.min(maxBackoffMs, backoffMs << Math.min(count - 1, 31));
     }
 
+    /** Whether the next delivery of a record that was delivered {@code count} times is its last. */
+    boolean isLastAttempt(int count) {
+        return count >= deliveryLimit - 1;
+    }
+
     /**
      * Returns how many records may be redelivered together. From half of the delivery limit on, the number halves with
      * each attempt, and the last attempt has one record. A record that crashes consumers thus takes no others with it.
@@ -31,10 +36,10 @@ public record QueueSettings(
      * @return {@link Long#MAX_VALUE} if there is no limit
      */
     long redeliveryLimit(int count, long together) {
-        int threshold = Math.max(2, (deliveryLimit + 1) / 2);
-        if (count < threshold) {
-            return Long.MAX_VALUE;
+        if (isLastAttempt(count)) {
+            return 1;
         }
-        return count >= deliveryLimit - 1 ? 1 : Math.max(1, together >> Math.min(count - threshold + 1, 62));
+        int threshold = Math.max(2, (deliveryLimit + 1) / 2);
+        return count < threshold ? Long.MAX_VALUE : Math.max(1, together >> Math.min(count - threshold + 1, 62));
     }
 }

@@ -24,6 +24,7 @@ public final class SharePartition {
 
     private long logStart;
     private long version = 1;
+    private long refusals;
 
     /** @param stored the whole durable state, with ranges in ascending order and a start offset */
     public SharePartition(StateUpdate stored, QueueSettings settings) {
@@ -157,12 +158,15 @@ public final class SharePartition {
         return dropped;
     }
 
-    /** Returns the first records that have to be written to the dead-letter topic, about {@code max} at most. */
+    /**
+     * Returns up to {@code max} records that have to be written to the dead-letter topic. Those that it has refused
+     * come last, one at a time and in turn.
+     */
     public List<DeadLetters> deadLetters(int max) {
         List<DeadLetters> letters = new ArrayList<>();
         long left = max;
         for (Span span : spans.archiving) {
-            if (left <= 0) {
+            if (left <= 0 || (span.time > 0 && !letters.isEmpty())) {
                 break;
             }
             long last = Math.min(span.last, span.first + left - 1);
@@ -180,8 +184,27 @@ public final class SharePartition {
         }
     }
 
+    /**
+     * Puts a letter that the dead-letter topic does not take behind all others.
+     *
+     * @return whether this is its first refusal
+     */
+    public boolean onDeadLetterRefused(long offset) {
+        if (offset < logStart) {
+            return true;
+        }
+        Span span = spans.cut(spans.at(offset), offset, offset);
+        boolean first = span.time == 0;
+        spans.set(span, span.state, ++refusals, null);
+        return first;
+    }
+
+    public boolean hasRefusedDeadLetters() {
+        return !spans.archiving.isEmpty() && spans.archiving.last().time > 0;
+    }
+
     private void release(Span span, boolean backsOff, QueueSettings settings, Now now) {
-        if (span.count >= settings.deliveryLimit()) {
+        if (span.lastAttempt && span.count >= settings.deliveryLimit()) {
             giveUp(span, Span.State.EXHAUSTED, settings);
             return;
         }
@@ -272,6 +295,27 @@ public final class SharePartition {
     /** Returns the number of offsets before {@code highWatermark} that are not complete. */
     public long lag(long highWatermark) {
         return Math.max(0, highWatermark - end) + spans.records();
+    }
+
+    /** Whether the next record to acquire has its last attempt. The group may read up to {@code limit}. */
+    public boolean isLastAttemptDue(QueueSettings settings, long limit) {
+        return !spans.available.isEmpty()
+                && settings.isLastAttempt(spans.available.first().count)
+                && spans.available.first().first < limit
+                && acquiredRecords() < settings.maxLocks();
+    }
+
+    public boolean holdsRecords(String member) {
+        return spans.acquired.stream().anyMatch(span -> span.member.equals(member));
+    }
+
+    public boolean holdsLastAttempt(String member) {
+        return spans.acquired.stream().anyMatch(span -> span.lastAttempt && span.member.equals(member));
+    }
+
+    /** Whether so many records wait that those before {@code limit} are not read. */
+    public boolean isHeldUp(QueueSettings settings, long limit) {
+        return end < limit && waitingRecords() + archivingRecords() >= settings.maxWaiting();
     }
 
     public long acquiredRecords() {

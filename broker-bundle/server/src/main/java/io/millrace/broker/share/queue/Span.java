@@ -9,9 +9,9 @@ final class Span {
         WAITING,
         /** By {@link #member} until {@link #time}, in ticks. */
         ACQUIRED,
-        /** A member rejected it; on its way to the dead-letter topic. */
+        /** A member rejected it; on its way to the dead-letter topic. {@link #time} orders the refused letters. */
         REJECTED,
-        /** It reached the delivery limit; on its way to the dead-letter topic. */
+        /** It reached the delivery limit; otherwise like {@link #REJECTED}. */
         EXHAUSTED
     }
 
@@ -26,6 +26,8 @@ final class Span {
     int count;
     long time;
     String member;
+    /** Whether its latest delivery was a last attempt, which has one record. The limit may have changed since. */
+    boolean lastAttempt;
     /** Null before the first delivery. */
     Origin origin;
 

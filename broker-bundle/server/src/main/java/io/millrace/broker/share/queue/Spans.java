@@ -19,7 +19,7 @@ final class Spans {
     final NavigableSet<Span> available = new TreeSet<>(BY_OFFSET);
     final NavigableSet<Span> waiting = new TreeSet<>(BY_TIME);
     final NavigableSet<Span> acquired = new TreeSet<>(BY_TIME);
-    final NavigableSet<Span> archiving = new TreeSet<>(BY_OFFSET);
+    final NavigableSet<Span> archiving = new TreeSet<>(BY_TIME);
     private final long[] records = new long[Span.State.values().length];
 
     /** Returns the span with the lowest offsets, or null. */
