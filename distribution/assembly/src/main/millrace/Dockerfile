@@ -4,8 +4,8 @@
 # compose.yaml and helm/ run a cluster from this image. The former keeps its settings in /var/lib/millrace-etc.
 FROM eclipse-temurin:25-jre
 RUN useradd --system --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin millrace \
-    && install -d -o millrace -g millrace /var/lib/millrace /var/lib/millrace-etc
-# The whole directory: LICENSE, NOTICE and licenses/ must accompany the libraries.
+    && install -d -m 0700 -o millrace -g millrace /var/lib/millrace /var/lib/millrace-etc
+# .dockerignore leaves out data and configuration. LICENSE, NOTICE and licenses/ must accompany the libraries.
 COPY . /opt/millrace
 # An AOT cache works only with the JVM that recorded it, so record a new one.
 RUN ln -s /opt/millrace/bin/millrace /usr/local/bin/millrace && rm -rf /opt/millrace/cache && millrace record-start

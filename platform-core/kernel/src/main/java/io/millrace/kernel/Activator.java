@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -68,6 +69,7 @@ public final class Activator implements BundleActivator {
     private static final Logger LOG = LoggerFactory.getLogger(Activator.class);
     private static final String KAFKA = "io.millrace.kafka.api";
     private static final String EXTRA_PLUGINS = "millrace.extra.plugins";
+    private static final String EXPOSED_FILES = "millrace.exposed.files";
     private static final int RESTORE_END_SECONDS = 3;
 
     private HttpListener http;
@@ -127,6 +129,9 @@ public final class Activator implements BundleActivator {
         context.registerService(HealthCheck.class, deploy, address);
         List<Finding> unread = config.unreadFiles().stream().map(line -> new Finding("configuration", "etc", State.DEGRADED, line)).toList();
         context.registerService(HealthCheck.class, () -> unread, address);
+        List<Finding> exposed = Objects.toString(context.getProperty(EXPOSED_FILES), "").lines()
+                .map(line -> new Finding("configuration", "file modes", State.DEGRADED, line)).toList();
+        context.registerService(HealthCheck.class, () -> exposed, address);
         deploy.start();
         metrics = Metrics.open(context, plugins, plugins.retired(), http.traffic());
 

@@ -1,13 +1,13 @@
 package io.millrace.cli;
 
 import io.millrace.api.text.TextFile;
+import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -33,12 +33,7 @@ final class PluginKey {
         Path open = base.resolveSibling(base.getFileName() + ".pub");
         try {
             KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
-            try {
-                Files.createFile(secret, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            } catch (UnsupportedOperationException e) {
-                Files.createFile(secret);
-            }
-            Files.writeString(secret, pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
+            Files.writeString(PrivateFiles.create(secret), pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
             Files.writeString(open, pem("PUBLIC KEY", pair.getPublic().getEncoded()), StandardOpenOption.CREATE_NEW);
             return id(pair.getPublic().getEncoded());
         } catch (FileAlreadyExistsException e) {

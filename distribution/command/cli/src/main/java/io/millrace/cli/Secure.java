@@ -5,7 +5,7 @@ import io.millrace.api.text.TextFile;
 import io.millrace.cli.security.Certificates;
 import io.millrace.cli.security.NodeConfigDirectory;
 import io.millrace.cli.security.Passwords;
-import io.millrace.cli.security.PrivateFile;
+import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -186,16 +186,16 @@ final class Secure implements Callable<Integer> {
         Path dataDirectory = dataDirectory();
         String password = Passwords.random();
         certificates.issue(certificateNames());
-        Path users = dataDirectory.resolve("first-users.properties");
-        PrivateFile.write(users, Passwords.credentials(ADMIN, password));
+        Path users = PrivateFiles.createDirectory(dataDirectory).resolve("first-users.properties");
+        PrivateFiles.write(users, Passwords.credentials(ADMIN, password));
         // A node that runs as a service has its own OS user.
-        PrivateFile.copyOwner(dataDirectory, users);
-        PrivateFile.copyOwner(dataDirectory, certificates.key());
+        PrivateFiles.copyOwner(dataDirectory, users);
+        PrivateFiles.copyOwner(dataDirectory, certificates.key());
         Path client = directory.resolve(CLIENT_FILE);
         boolean isAdvertised = additions.containsKey("advertised.listen");
         String address =
                 isAdvertised ? additions.get("advertised.listen") : address("listen", existing, "localhost:9092");
-        PrivateFile.write(client, clientProperties(certificates, password));
+        PrivateFiles.write(client, clientProperties(certificates, password));
         // Written last, so that the settings never take effect with files missing.
         String text = Files.exists(settings) ? TextFile.read(settings).content() : "";
         Files.writeString(

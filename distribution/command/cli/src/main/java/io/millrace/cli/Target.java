@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.launcher.Instance;
 import io.millrace.launcher.StartingNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,9 @@ final class Target {
     }
 
     static String nothingOn(Path folder, List<Path> running) {
+        if (Files.isDirectory(folder) && !Files.isExecutable(folder)) {
+            return "only its owner can read the data directory " + folder + "; run the command as that user, or pass --url instead";
+        }
         return "no Millrace node is running in the data directory " + folder + (running.isEmpty()
                 ? "; start one with 'millrace start', or specify its directory with --data or " + VARIABLE
                 : "; select one of your running nodes with --data: " + String.join(", ", running.stream().map(Path::toString).toList()));

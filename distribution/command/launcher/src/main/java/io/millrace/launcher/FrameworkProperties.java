@@ -19,9 +19,10 @@ final class FrameworkProperties {
 
     /**
      * @param unread files of the etc folder that nobody reads, each with what to do
+     * @param exposed data and secrets that other users can read, each with what to do
      * @param cache  where the framework may keep its files, anew with every start
      */
-    static Map<String, Object> of(Options options, Configuration configuration, List<String> unread, Path cache, int highestLevel) {
+    static Map<String, Object> of(Options options, Configuration configuration, List<String> unread, List<String> exposed, Path cache, int highestLevel) {
         Map<String, Object> properties = new HashMap<>();
         properties.put(Constants.FRAMEWORK_STORAGE, cache.toString());
         // What is installed is told by the system folder and the plugin store; the cache is disposable.
@@ -46,6 +47,7 @@ final class FrameworkProperties {
         properties.put("millrace.extra.plugins", Stream.concat(options.plugins().stream(), worker).map(folder -> folder.toAbsolutePath().toString())
                 .collect(Collectors.joining(File.pathSeparator)));
         properties.put("millrace.unread.files", String.join("\n", unread));
+        properties.put("millrace.exposed.files", String.join("\n", exposed));
         configuration.values().forEach((key, value) -> properties.put("millrace.config." + key, value));
         if (!configuration.given().isEmpty()) {
             properties.put("millrace.given.keys", String.join(",", configuration.given()));

@@ -101,10 +101,12 @@ public final class Platform {
         Map<String, String> values = configuration.values();
         DataFolder data = DataFolder.claim(options.data());
         try {
+            List<String> exposed = NodePermissions.restrict(options, values);
             Logger log = logTo(options);
+            exposed.forEach(log::warn);
             configuration.warnings().forEach(log::warn);
             unread.forEach(log::warn);
-            Framework framework = new Felix(FrameworkProperties.of(options, configuration, unread, data.framework(), HIGHEST_LEVEL));
+            Framework framework = new Felix(FrameworkProperties.of(options, configuration, unread, exposed, data.framework(), HIGHEST_LEVEL));
             try {
                 framework.init();
                 data.begun();
@@ -215,6 +217,8 @@ public final class Platform {
             while (!waiting.isEmpty()) {
                 startBundle(waiting.remove());
             }
+            // Again, for the directories that the bundles have created.
+            NodePermissions.restrictData(options);
             if (options.isRemote()) {
                 // The cluster may be away for long; until then there is REST, which says so, and whoever wants to can stop this.
                 data.announce(values.get(Options.KAFKA), http(), options.etc());

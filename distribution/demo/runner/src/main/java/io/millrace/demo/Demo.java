@@ -2,6 +2,7 @@ package io.millrace.demo;
 
 import io.millrace.launcher.Options;
 import io.millrace.launcher.Platform;
+import io.millrace.launcher.PrivateFiles;
 import io.millrace.postgres.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -210,6 +211,8 @@ public final class Demo implements Callable<Integer> {
             database.prepare(!kafkaStreams);
             directory.resetFor(database.tablesId());
         }
+        // Not earlier: PostgreSQL may run as another user, who must be able to enter.
+        PrivateFiles.createDirectory(data);
         return database;
     }
 
@@ -337,7 +340,8 @@ public final class Demo implements Callable<Integer> {
         copy(source, etc, new SetupDirectory(data).dslJobFile().orElse(null));
         Properties properties = database.properties();
         Path file = etc.resolve("postgres.properties");
-        try (OutputStream written = Files.newOutputStream(file)) {
+        Files.deleteIfExists(file);
+        try (OutputStream written = Files.newOutputStream(PrivateFiles.create(file))) {
             properties.store(written, null);
         }
         return etc;

@@ -1,5 +1,6 @@
 package io.millrace.cli.backup;
 
+import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,10 +63,10 @@ public record BackupDirectory(Path path) {
 
     /** Makes this the backup, and deletes what only earlier ones need. */
     void commit(Manifest manifest) throws IOException {
-        PrivateFiles.syncDirectory(logs());
-        PrivateFiles.syncDirectory(files());
+        Directories.sync(logs());
+        Directories.sync(files());
         write(manifestFile(), manifest.encode());
-        PrivateFiles.syncDirectory(path);
+        Directories.sync(path);
         keepOnly(manifest);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.cli.backup;
 
 import io.millrace.cli.backup.Manifest.Log;
 import io.millrace.cli.backup.Source.Snapshot;
+import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -60,7 +61,7 @@ public final class BackupRun {
     }
 
     public Manifest run() throws IOException, InterruptedException {
-        if (!PrivateFiles.isEmpty(directory.path()) && !Files.exists(directory.lockFile())) {
+        if (!Directories.isEmpty(directory.path()) && !Files.exists(directory.lockFile())) {
             throw new IOException(
                     directory.path() + " is not empty and does not contain a backup; choose another directory");
         }

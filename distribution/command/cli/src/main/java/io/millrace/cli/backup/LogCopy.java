@@ -2,6 +2,7 @@ package io.millrace.cli.backup;
 
 import io.millrace.cli.backup.Manifest.Chunk;
 import io.millrace.cli.backup.Manifest.Log;
+import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,7 @@
 package io.millrace.cli.backup;
 
 import io.millrace.launcher.Instance;
+import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,17 +48,17 @@ public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) 
     public String run(Manifest manifest, Broker broker) throws IOException {
         List<Path> targets = Stream.concat(Stream.of(data), logDirs.stream()).toList();
         for (Path target : targets) {
-            if (!PrivateFiles.isEmpty(target)) {
+            if (!Directories.isEmpty(target)) {
                 throw new IOException(target + " is not empty; a restore needs a new or empty directory");
             }
         }
         PrivateFiles.createDirectory(data);
         Files.createFile(data.resolve(MARKER));
         try {
-            PrivateFiles.syncDirectory(data);
+            Directories.sync(data);
             String clusterId = restore(manifest, broker);
             Files.delete(data.resolve(MARKER));
-            PrivateFiles.syncDirectory(data);
+            Directories.sync(data);
             return clusterId;
         } catch (IOException | RuntimeException e) {
             for (Path target : targets.reversed()) {
@@ -73,7 +74,7 @@ public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) 
             try (Stream<Path> entries = Files.list(directory)) {
                 for (Path entry : entries.toList()) {
                     if (!entry.endsWith("lost+found") && !entry.endsWith(MARKER)) {
-                        PrivateFiles.deleteTree(entry);
+                        Directories.deleteTree(entry);
                     }
                 }
             }
@@ -81,14 +82,16 @@ public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) 
     }
 
     private String restore(Manifest manifest, Broker broker) throws IOException {
+        // The data directory may be a volume whose mode cannot be changed.
+        PrivateFiles.createDirectory(data.resolve("broker"));
         ByteArrayOutputStream metadata = new ByteArrayOutputStream();
         backup.copyFile(manifest.metadata(), "the metadata", metadata);
         for (Manifest.File file : manifest.files()) {
             Path target = data.resolve(file.path());
-            Files.createDirectories(target.getParent());
+            PrivateFiles.createDirectory(target.getParent());
             write(target, out -> backup.copyFile(file.sha256(), file.path(), out));
             for (Path parent = target.getParent(); !parent.equals(data); parent = parent.getParent()) {
-                PrivateFiles.syncDirectory(parent);
+                Directories.sync(parent);
             }
         }
         Map<Path, Long> bytesByLogDir = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.millrace.cli.security;
 
+import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -208,14 +209,14 @@ public record Certificates(Path directory) {
         PrivateKeyEntry node = (PrivateKeyEntry) keys.getEntry(NODE_ALIAS, protection);
         String signer = pem("CERTIFICATE", ca.getCertificate().getEncoded());
         if (!Files.exists(caCertificate())) {
-            PrivateFile.write(caKey(), pem("PRIVATE KEY", ca.getPrivateKey().getEncoded()));
-            PrivateFile.replace(caCertificate(), signer);
+            PrivateFiles.write(caKey(), pem("PRIVATE KEY", ca.getPrivateKey().getEncoded()));
+            PrivateFiles.writePublic(caCertificate(), signer);
         }
         if (!target.equals(this)) {
-            PrivateFile.replace(target.caCertificate(), signer);
+            PrivateFiles.writePublic(target.caCertificate(), signer);
         }
-        PrivateFile.write(target.key(), pem("PRIVATE KEY", node.getPrivateKey().getEncoded()));
-        PrivateFile.replace(
+        PrivateFiles.write(target.key(), pem("PRIVATE KEY", node.getPrivateKey().getEncoded()));
+        PrivateFiles.writePublic(
                 target.certificate(), pem("CERTIFICATE", node.getCertificate().getEncoded()) + signer);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.cli.security;
 
 import io.millrace.api.text.TextFile;
+import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ public final class NodeConfigDirectory {
         });
         nodeSettings.put("ssl.certificate", "tls/node.crt");
         nodeSettings.put("ssl.key", "tls/node.key");
-        PrivateFile.write(
+        PrivateFiles.write(
                 settings,
                 "# A node of a cluster with TLS and SASL authentication; written by 'millrace secure --node'.\n"
                         + nodeSettings.entrySet().stream()

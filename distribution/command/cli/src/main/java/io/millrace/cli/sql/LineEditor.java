@@ -1,9 +1,9 @@
 package io.millrace.cli.sql;
 
+import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -61,8 +61,7 @@ public final class LineEditor implements AutoCloseable {
         try {
             Files.createDirectories(history.getParent());
             if (!Files.exists(history)) {
-                Files.createFile(
-                        history, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                PrivateFiles.create(history);
             }
             reader.setVariable(LineReader.HISTORY_FILE, history);
         } catch (IOException e) {

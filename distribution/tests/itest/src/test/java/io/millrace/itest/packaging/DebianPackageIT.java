@@ -93,8 +93,8 @@ class DebianPackageIT {
                             "root:millrace 2750 connectors",
                             "root:millrace 2750 jobs",
                             "root:root 644 logback.xml",
-                            "root:root 644 millrace.properties",
-                            "millrace:millrace 750 /var/lib/millrace",
+                            "root:millrace 640 millrace.properties",
+                            "millrace:millrace 700 /var/lib/millrace",
                             "root:root 755 /usr/share/millrace");
             assertThat(machine.run("find /usr/share/millrace ! -user root -o -perm /go+w ! -type l"))
                     .isEmpty();
