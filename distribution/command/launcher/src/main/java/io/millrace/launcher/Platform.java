@@ -99,6 +99,7 @@ public final class Platform {
         Configuration configuration = configuration(options, etc, environment, files);
         List<String> unread = etc.unread();
         Map<String, String> values = configuration.values();
+        new ExternalClusterMarker(options.data()).check(options.isRemote()).ifPresent(configuration::warn);
         DataFolder data = DataFolder.claim(options.data());
         try {
             List<String> exposed = NodePermissions.restrict(options, values);
@@ -223,6 +224,7 @@ public final class Platform {
                 // The cluster may be away for long; until then there is REST, which says so, and whoever wants to can stop this.
                 data.announce(values.get(Options.KAFKA), http(), options.etc());
                 ready.join();
+                new ExternalClusterMarker(options.data()).write(values);
             }
             if (!ready.isDone()) {
                 throw new StartFailure("no bundle in " + options.home().resolve("system") + " provides the broker; unpack the distribution again");

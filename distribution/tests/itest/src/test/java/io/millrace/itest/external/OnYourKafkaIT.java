@@ -192,6 +192,11 @@ class OnYourKafkaIT {
                                 .contains("do not apply to Millrace and are ignored: plugin.discovery");
                         awaitGrowth(delivered, captured);
                     }
+                    try (Millrace withoutWorkerFile = Millrace.fork(directory.resolve("data"), "start")) {
+                        assertThat(withoutWorkerFile.exitCode(TIMEOUT)).isEqualTo(1);
+                        assertThat(withoutWorkerFile.output())
+                                .contains(kafka.bootstrap(), "--connect-distributed " + worker.properties());
+                    }
                     try (ConnectWorker again = worker.again()) {
                         awaitGrowth(delivered, captured);
                         if (change == 1) {
