@@ -3,18 +3,22 @@ package io.millrace.caller;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /** Creates a resource on its first request, so an unused one costs no startup time or memory. Thread-safe. */
 public final class LazyResource implements HttpResource, AutoCloseable {
 
     private final Set<String> paths;
     private final Set<String> pages;
+    private final Supplier<RouteTable<?>> routes;
     private Callable<HttpResource> factory;
     private HttpResource delegate;
 
-    public LazyResource(Set<String> paths, Set<String> pages) {
+    public LazyResource(Set<String> paths, Set<String> pages, Supplier<RouteTable<?>> routes) {
+        this.routes = routes;
         this.paths = paths;
         this.pages = pages;
     }
@@ -31,6 +35,11 @@ public final class LazyResource implements HttpResource, AutoCloseable {
     @Override
     public Set<String> pages() {
         return pages;
+    }
+
+    @Override
+    public RouteTable<?> routes() {
+        return routes.get();
     }
 
     @Override

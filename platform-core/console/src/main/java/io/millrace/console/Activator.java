@@ -14,8 +14,8 @@ import org.osgi.framework.BundleContext;
 /** Registers the console's HTTP resources. Each is created on its first request. */
 public final class Activator implements BundleActivator {
 
-    private final LazyResource page = new LazyResource(Set.of("console"), Set.of(""));
-    private final LazyResource data = new LazyResource(Set.of("console/data"), Set.of());
+    private final LazyResource page = new LazyResource(Set.of("console"), Set.of(""), () -> PageFiles.ROUTES);
+    private final LazyResource data = new LazyResource(Set.of("console/data"), Set.of(), () -> PageData.ROUTES);
     private NodeBroker broker;
 
     @Override

@@ -12,7 +12,8 @@ import org.osgi.framework.BundleContext;
 /** Registers the REST proxy, which is created on its first request. */
 public final class Activator implements BundleActivator {
 
-    private final LazyResource proxy = new LazyResource(Set.of("v3", "topics", "consumers", "brokers"), Set.of());
+    private final LazyResource proxy =
+            new LazyResource(Set.of("v3", "topics", "consumers", "brokers"), Set.of(), () -> RestProxy.ROUTES);
     private NodeBroker broker;
 
     @Override

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.Route;
 import io.millrace.caller.CallerSchemas;
 import io.millrace.caller.Json;
-import io.millrace.caller.Routes;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -44,13 +44,18 @@ final class ConsumersV2 {
         HttpAnswer handle(ConsumerInstance instance, HttpCall call) throws Exception;
     }
 
-    void register(ProxyRoutes routes) {
-        routes.withBody("POST", "/consumers/*", (call, path) -> create(call, path.getFirst()));
-        routes.on("DELETE", INSTANCE, (_, path) -> {
-            instances.delete(path.getFirst(), path.get(1));
+    static void register(ProxyRoutes<ConsumersV2> routes) {
+        routes.withBody("POST", "/consumers/*", (self, call, path) -> self.create(call, path.getFirst()));
+        routes.on("DELETE", INSTANCE, (self, _, path) -> {
+            self.instances.delete(path.getFirst(), path.get(1));
             return HttpAnswer.empty(204);
         });
-        on(routes, "GET", "/records", this::records, "timeout", "max_bytes");
+        routes.on(
+                "GET",
+                INSTANCE + "/records",
+                (self, call, path) -> self.records(self.instances.find(path.getFirst(), path.get(1)), call),
+                "timeout",
+                "max_bytes");
         withBody(
                 routes,
                 "POST",
@@ -120,17 +125,26 @@ final class ConsumersV2 {
         });
     }
 
-    private void on(ProxyRoutes routes, String method, String path, InstanceHandler handler, String... parameters) {
+    private static void on(
+            ProxyRoutes<ConsumersV2> routes,
+            String method,
+            String path,
+            InstanceHandler handler,
+            String... parameters) {
         routes.on(method, INSTANCE + path, handler(handler), parameters);
     }
 
-    private void withBody(
-            ProxyRoutes routes, String method, String path, InstanceHandler handler, String... parameters) {
+    private static void withBody(
+            ProxyRoutes<ConsumersV2> routes,
+            String method,
+            String path,
+            InstanceHandler handler,
+            String... parameters) {
         routes.withBody(method, INSTANCE + path, handler(handler), parameters);
     }
 
-    private Routes.Handler handler(InstanceHandler handler) {
-        return (call, names) -> handler.handle(instances.find(names.getFirst(), names.get(1)), call);
+    private static Route.Handler<ConsumersV2> handler(InstanceHandler handler) {
+        return (self, call, names) -> handler.handle(self.instances.find(names.getFirst(), names.get(1)), call);
     }
 
     private interface Action {

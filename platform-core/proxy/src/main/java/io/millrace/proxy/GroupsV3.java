@@ -35,51 +35,51 @@ final class GroupsV3 {
         this.cluster = cluster;
     }
 
-    void register(ProxyRoutes routes) {
-        routes.on("GET", GROUPS, (call, path) -> {
-            cluster.check(path.getFirst());
-            ObjectNode list = cluster.list("KafkaConsumerGroupList", call, "consumer-groups");
+    static void register(ProxyRoutes<GroupsV3> routes) {
+        routes.on("GET", GROUPS, (self, call, path) -> {
+            self.cluster.check(path.getFirst());
+            ObjectNode list = self.cluster.list("KafkaConsumerGroupList", call, "consumer-groups");
             List<String> ids = KafkaClients.await(
-                            clients.admin().listConsumerGroups().all())
+                            self.clients.admin().listConsumerGroups().all())
                     .stream()
                     .map(group -> group.groupId())
                     .sorted()
                     .toList();
             Map<String, KafkaFuture<ConsumerGroupDescription>> groups =
-                    clients.admin().describeConsumerGroups(ids).describedGroups();
+                    self.clients.admin().describeConsumerGroups(ids).describedGroups();
             for (String id : ids) {
                 try {
-                    list.withArray("data").add(group(call, KafkaClients.await(groups.get(id))));
+                    list.withArray("data").add(self.group(call, KafkaClients.await(groups.get(id))));
                 } catch (GroupAuthorizationException | GroupIdNotFoundException _) {
                     // Describe on the cluster lists all groups, even unauthorized ones; a group may also be deleted.
                 }
             }
             return Json.response(list);
         });
-        routes.on("GET", GROUP, (call, path) -> Json.response(group(call, describe(path))));
-        routes.on("GET", GROUP + "/lags", (call, path) -> {
-            ObjectNode list = cluster.list("KafkaConsumerLagList", call, "consumer-groups", path.get(1), "lags");
-            lags(describe(path)).forEach(lag -> list.withArray("data").add(lag(call, path.get(1), lag)));
+        routes.on("GET", GROUP, (self, call, path) -> Json.response(self.group(call, self.describe(path))));
+        routes.on("GET", GROUP + "/lags", (self, call, path) -> {
+            ObjectNode list = self.cluster.list("KafkaConsumerLagList", call, "consumer-groups", path.get(1), "lags");
+            self.lags(self.describe(path)).forEach(lag -> list.withArray("data").add(self.lag(call, path.get(1), lag)));
             return Json.response(list);
         });
-        routes.on("GET", "/v3/clusters/*/consumer-groups/*/lags/*/partitions/*", (call, path) -> {
+        routes.on("GET", "/v3/clusters/*/consumer-groups/*/lags/*/partitions/*", (self, call, path) -> {
             TopicPartition partition = new TopicPartition(path.get(2), ProxyRoutes.partition(path.get(3)));
-            return Json.response(lags(describe(path)).stream()
+            return Json.response(self.lags(self.describe(path)).stream()
                     .filter(lag -> lag.topicPartition().equals(partition))
                     .findFirst()
-                    .map(lag -> lag(call, path.get(1), lag))
+                    .map(lag -> self.lag(call, path.get(1), lag))
                     .orElseThrow(() -> new ProxyError(
                             ProxyError.NOT_FOUND,
                             "group " + path.get(1) + " has no committed offset for " + partition)));
         });
-        routes.on("GET", GROUP + "/lag-summary", (call, path) -> {
-            List<Lag> lags = lags(describe(path));
+        routes.on("GET", GROUP + "/lag-summary", (self, call, path) -> {
+            List<Lag> lags = self.lags(self.describe(path));
             Lag max = lags.stream()
                     .max(Comparator.comparingLong(Lag::lag))
                     .orElseThrow(() -> new ProxyError(
                             ProxyError.NOT_FOUND, "group " + path.get(1) + " has no committed offsets yet"));
-            return Json.response(cluster.resource(
-                            "KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
+            return Json.response(self.cluster
+                    .resource("KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
                     .put("consumer_group_id", path.get(1))
                     .put("max_lag_consumer_id", max.consumer())
                     .put("max_lag_instance_id", max.instance())

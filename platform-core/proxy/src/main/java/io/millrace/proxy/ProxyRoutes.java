@@ -1,9 +1,12 @@
 package io.millrace.proxy;
 
+import static io.millrace.api.http.Permission.AUTHENTICATED;
+
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
-import io.millrace.caller.Routes;
-import io.millrace.caller.Routes.Handler;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.Route.Handler;
+import io.millrace.api.http.RouteTable;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -12,35 +15,30 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The proxy's routes. Each rejects a body that it does not read. An undeclared query parameter is rejected, because it
- * may be meant to limit a change; a GET only names it in a {@code Warning} header.
+ * Adds the proxy's routes to its table. They need only authentication, because their Kafka clients act as the caller.
+ * Each rejects a body that it does not read. An undeclared query parameter is rejected, because it may be meant to
+ * limit a change; a GET only names it in a {@code Warning} header.
  */
-final class ProxyRoutes {
-
-    private final Routes routes = new Routes();
+record ProxyRoutes<T>(RouteTable.Builder<T> table) {
 
     /** Adds a route without a body. */
-    void on(String method, String path, Handler handler, String... parameters) {
-        withBody(
-                method,
-                path,
-                (call, variables) -> {
-                    Fields.of(call);
-                    return handler.handle(call, variables);
-                },
-                parameters);
+    void on(String method, String path, Handler<T> handler, String... parameters) {
+        add(method + " " + path, Body.NONE, handler, List.of(parameters));
     }
 
     /** Adds a route whose handler reads the body through {@link Fields}. */
-    void withBody(String method, String path, Handler handler, String... parameters) {
-        routes.on(method, path, (call, variables) -> {
-            checkParameters(call, List.of(parameters));
-            return withWarning(handler.handle(call, variables), call, List.of(parameters));
-        });
+    void withBody(String method, String path, Handler<T> handler, String... parameters) {
+        add(method + " " + path, Body.JSON, handler, List.of(parameters));
     }
 
-    HttpAnswer dispatch(HttpCall call) throws Exception {
-        return routes.dispatch(call);
+    private void add(String route, Body body, Handler<T> handler, List<String> parameters) {
+        table.on(route, AUTHENTICATED, body, (self, call, variables) -> {
+            checkParameters(call, parameters);
+            if (body == Body.NONE) {
+                Fields.of(call);
+            }
+            return withWarning(handler.handle(self, call, variables), call, parameters);
+        });
     }
 
     private static void checkParameters(HttpCall call, List<String> known) {

@@ -39,12 +39,12 @@ final class RecordsV2 {
         this.limits = limits;
     }
 
-    void register(ProxyRoutes routes) {
-        routes.withBody("POST", "/topics/*", (call, path) -> produce(call, path.getFirst(), null));
+    static void register(ProxyRoutes<RecordsV2> routes) {
+        routes.withBody("POST", "/topics/*", (self, call, path) -> self.produce(call, path.getFirst(), null));
         routes.withBody(
                 "POST",
                 "/topics/*/partitions/*",
-                (call, path) -> produce(call, path.getFirst(), ProxyRoutes.partition(path.get(1))));
+                (self, call, path) -> self.produce(call, path.getFirst(), ProxyRoutes.partition(path.get(1))));
     }
 
     /** @param partition the partition in the URL path; null if there is none */

@@ -47,13 +47,13 @@ final class RecordsV3 {
         this.limits = limits;
     }
 
-    void register(ProxyRoutes routes) {
-        routes.withBody("POST", "/v3/clusters/*/topics/*/records", (call, path) -> {
-            cluster.check(path.getFirst());
+    static void register(ProxyRoutes<RecordsV3> routes) {
+        routes.withBody("POST", "/v3/clusters/*/topics/*/records", (self, call, path) -> {
+            self.cluster.check(path.getFirst());
             boolean isChunked = call.headers().containsKey("transfer-encoding");
             return isChunked && call.body() instanceof DuplexBody duplex
-                    ? stream(call, duplex, path.get(1))
-                    : collect(call, path.get(1));
+                    ? self.stream(call, duplex, path.get(1))
+                    : self.collect(call, path.get(1));
         });
     }
 

@@ -26,39 +26,41 @@ final class TopicsV2 {
         this.clients = clients;
     }
 
-    void register(ProxyRoutes routes) {
+    static void register(ProxyRoutes<TopicsV2> routes) {
         routes.on(
                 "GET",
                 "/topics",
-                (call, _) -> {
+                (self, call, _) -> {
                     ArrayNode names = Json.MAPPER.createArrayNode();
-                    TopicNames.list(clients, call).forEach(names::add);
+                    TopicNames.list(self.clients, call).forEach(names::add);
                     return Json.response(200, Format.PLAIN, names);
                 },
                 TopicNames.INTERNAL);
-        routes.on("GET", "/topics/*", (_, path) -> Json.response(200, Format.PLAIN, topic(path.getFirst())));
+        routes.on("GET", "/topics/*", (self, _, path) -> Json.response(200, Format.PLAIN, self.topic(path.getFirst())));
         routes.on(
                 "GET",
                 "/topics/*/partitions",
-                (_, path) -> Json.response(200, Format.PLAIN, partitions(describe(path.getFirst()))));
+                (self, _, path) -> Json.response(200, Format.PLAIN, partitions(self.describe(path.getFirst()))));
         routes.on(
                 "GET",
                 PARTITION,
-                (_, path) -> Json.response(200, Format.PLAIN, partition(path.getFirst(), path.get(1))));
-        routes.on("GET", PARTITION + "/offsets", (_, path) -> {
+                (self, _, path) -> Json.response(200, Format.PLAIN, self.partition(path.getFirst(), path.get(1))));
+        routes.on("GET", PARTITION + "/offsets", (self, _, path) -> {
             TopicPartition partition = new TopicPartition(
                     path.getFirst(),
-                    partition(path.getFirst(), path.get(1)).path("partition").asInt());
+                    self.partition(path.getFirst(), path.get(1))
+                            .path("partition")
+                            .asInt());
             return Json.response(
                     200,
                     Format.PLAIN,
                     Json.object()
-                            .put("beginning_offset", offset(partition, OffsetSpec.earliest()))
-                            .put("end_offset", offset(partition, OffsetSpec.latest())));
+                            .put("beginning_offset", self.offset(partition, OffsetSpec.earliest()))
+                            .put("end_offset", self.offset(partition, OffsetSpec.latest())));
         });
-        routes.on("GET", "/brokers", (_, _) -> {
+        routes.on("GET", "/brokers", (self, _, _) -> {
             ObjectNode response = Json.object();
-            KafkaClients.await(clients.admin().describeCluster().nodes()).stream()
+            KafkaClients.await(self.clients.admin().describeCluster().nodes()).stream()
                     .map(Node::id)
                     .sorted()
                     .forEach(response.withArray("brokers")::add);

@@ -40,29 +40,30 @@ final class TopicsV3 {
         this.cluster = cluster;
     }
 
-    void register(ProxyRoutes routes) {
-        routes.on("GET", "/v3/clusters", (call, _) -> {
-            ObjectNode list = cluster.list("KafkaClusterList", call);
+    static void register(ProxyRoutes<TopicsV3> routes) {
+        routes.on("GET", "/v3/clusters", (self, call, _) -> {
+            ObjectNode list = self.cluster.list("KafkaClusterList", call);
             list.withObjectProperty("metadata").put("self", call.baseUrl() + "/v3/clusters");
-            list.withArray("data").add(cluster(call));
+            list.withArray("data").add(self.cluster(call));
             return Json.response(list);
         });
-        routes.on("GET", CLUSTER, (call, path) -> {
-            cluster.check(path.getFirst());
-            return Json.response(cluster(call));
+        routes.on("GET", CLUSTER, (self, call, path) -> {
+            self.cluster.check(path.getFirst());
+            return Json.response(self.cluster(call));
         });
         routes.on(
                 "GET",
                 CLUSTER + "/topics",
-                (call, path) -> {
-                    cluster.check(path.getFirst());
-                    ObjectNode list = cluster.list("KafkaTopicList", call, "topics");
-                    Map<String, KafkaFuture<TopicDescription>> topics = new TreeMap<>(clients.admin()
-                            .describeTopics(TopicNames.list(clients, call), options(call))
+                (self, call, path) -> {
+                    self.cluster.check(path.getFirst());
+                    ObjectNode list = self.cluster.list("KafkaTopicList", call, "topics");
+                    Map<String, KafkaFuture<TopicDescription>> topics = new TreeMap<>(self.clients
+                            .admin()
+                            .describeTopics(TopicNames.list(self.clients, call), options(call))
                             .topicNameValues());
                     for (KafkaFuture<TopicDescription> topic : topics.values()) {
                         try {
-                            list.withArray("data").add(topic(call, KafkaClients.await(topic)));
+                            list.withArray("data").add(self.topic(call, KafkaClients.await(topic)));
                         } catch (UnknownTopicOrPartitionException _) {
                             // Deleted since it was listed.
                         }
@@ -72,43 +73,43 @@ final class TopicsV3 {
                 TopicNames.INTERNAL,
                 LIST_OPERATIONS,
                 OPERATIONS);
-        routes.withBody("POST", CLUSTER + "/topics", (call, path) -> create(call, path.getFirst()));
+        routes.withBody("POST", CLUSTER + "/topics", (self, call, path) -> self.create(call, path.getFirst()));
         routes.on(
                 "GET",
                 TOPIC,
-                (call, path) -> Json.response(topic(call, describe(call, path))),
+                (self, call, path) -> Json.response(self.topic(call, self.describe(call, path))),
                 LIST_OPERATIONS,
                 OPERATIONS);
-        routes.on("DELETE", TOPIC, (_, path) -> delete(path.getFirst(), path.get(1)));
-        routes.on("GET", TOPIC + "/partitions", (call, path) -> {
-            ObjectNode list = cluster.list("KafkaPartitionList", call, "topics", path.get(1), "partitions");
-            describe(call, path)
+        routes.on("DELETE", TOPIC, (self, _, path) -> self.delete(path.getFirst(), path.get(1)));
+        routes.on("GET", TOPIC + "/partitions", (self, call, path) -> {
+            ObjectNode list = self.cluster.list("KafkaPartitionList", call, "topics", path.get(1), "partitions");
+            self.describe(call, path)
                     .partitions()
-                    .forEach(partition -> list.withArray("data").add(partition(call, path.get(1), partition)));
+                    .forEach(partition -> list.withArray("data").add(self.partition(call, path.get(1), partition)));
             return Json.response(list);
         });
-        routes.on("GET", "/v3/clusters/*/topics/*/partitions/*", (call, path) -> {
+        routes.on("GET", "/v3/clusters/*/topics/*/partitions/*", (self, call, path) -> {
             int number = ProxyRoutes.partition(path.get(2));
-            return Json.response(describe(call, path).partitions().stream()
+            return Json.response(self.describe(call, path).partitions().stream()
                     .filter(partition -> partition.partition() == number)
                     .findFirst()
-                    .map(partition -> partition(call, path.get(1), partition))
+                    .map(partition -> self.partition(call, path.get(1), partition))
                     .orElseThrow(() -> new ProxyError(
                             ProxyError.NOT_FOUND, "topic " + path.get(1) + " has no partition " + number)));
         });
-        routes.on("GET", TOPIC + "/configs", (call, path) -> {
-            ObjectNode list = cluster.list("KafkaTopicConfigList", call, "topics", path.get(1), "configs");
-            configs(path).entries().stream()
+        routes.on("GET", TOPIC + "/configs", (self, call, path) -> {
+            ObjectNode list = self.cluster.list("KafkaTopicConfigList", call, "topics", path.get(1), "configs");
+            self.configs(path).entries().stream()
                     .sorted(Comparator.comparing(ConfigEntry::name))
-                    .forEach(entry -> list.withArray("data").add(config(call, path.get(1), entry)));
+                    .forEach(entry -> list.withArray("data").add(self.config(call, path.get(1), entry)));
             return Json.response(list);
         });
-        routes.on("GET", "/v3/clusters/*/topics/*/configs/*", (call, path) -> {
-            ConfigEntry entry = configs(path).get(path.get(2));
+        routes.on("GET", "/v3/clusters/*/topics/*/configs/*", (self, call, path) -> {
+            ConfigEntry entry = self.configs(path).get(path.get(2));
             if (entry == null) {
                 throw new ProxyError(ProxyError.NOT_FOUND, "topic " + path.get(1) + " has no setting " + path.get(2));
             }
-            return Json.response(config(call, path.get(1), entry));
+            return Json.response(self.config(call, path.get(1), entry));
         });
     }
 

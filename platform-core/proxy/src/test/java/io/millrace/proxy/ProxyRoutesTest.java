@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.RouteTable;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProxyRoutesTest {
 
     private static HttpAnswer send(String method, String parameter) throws Exception {
-        ProxyRoutes routes = new ProxyRoutes();
-        routes.on(method, "/topics", (_, _) -> HttpAnswer.json(200, "[]"), "internal");
-        return routes.dispatch(new HttpCall(
-                method, List.of("topics"), Map.of(parameter, List.of("1")), Map.of(), InputStream.nullInputStream()));
+        RouteTable<String> routes = RouteTable.of(table ->
+                new ProxyRoutes<>(table).on(method, "/topics", (_, _, _) -> HttpAnswer.json(200, "[]"), "internal"));
+        return routes.dispatch(
+                "",
+                new HttpCall(
+                        method,
+                        List.of("topics"),
+                        Map.of(parameter, List.of("1")),
+                        Map.of(),
+                        InputStream.nullInputStream()));
     }
 
     @Test

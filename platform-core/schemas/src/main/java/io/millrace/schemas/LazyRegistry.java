@@ -9,6 +9,9 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Permission;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.api.schema.RegisteredSchema;
 import io.millrace.api.schema.SchemaRegistry;
 import io.millrace.schemas.connect.RegistryConverter;
@@ -16,6 +19,7 @@ import io.millrace.schemas.format.SchemaType;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
@@ -25,6 +29,14 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
     /** Serializers ask for {@code associations} first, and carry on only after a 404. */
     private static final Set<String> PATHS =
             Set.of("subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations");
+
+    private static final RouteTable<LazyRegistry> ROUTES =
+            RouteTable.of(routes -> PATHS.forEach(path -> Stream.of("GET", "POST", "PUT", "DELETE")
+                    .forEach(method -> routes.on(
+                            method + " /" + path + "/**",
+                            Permission.AUTHENTICATED,
+                            Body.JSON,
+                            (self, call, _) -> self.handle(call)))));
 
     private final BundleContext context;
     /** Written under the monitor, which also guards {@code isClosed}. */
@@ -39,6 +51,11 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
     @Override
     public Set<String> paths() {
         return PATHS;
+    }
+
+    @Override
+    public RouteTable<?> routes() {
+        return ROUTES;
     }
 
     @Override

@@ -1,9 +1,14 @@
 package io.millrace.broker.cluster;
 
+import static io.millrace.api.http.Permission.ADMINISTER;
+import static io.millrace.api.http.Permission.VIEW;
+
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Route;
+import io.millrace.api.http.RouteTable;
 import io.millrace.broker.balance.ClusterOperations;
 import io.millrace.broker.balance.ClusterReport;
 import io.millrace.broker.balance.DiskUsage;
@@ -18,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
@@ -28,6 +34,23 @@ import org.jose4j.json.JsonUtil;
 
 /** {@code /cluster}: the nodes and replica moves, and the requests for decommission, maintenance and rebalancing. */
 final class ClusterResource implements HttpResource {
+
+    private static final RouteTable<ClusterResource> ROUTES = RouteTable.of(routes -> routes.on(
+                    "GET /cluster/nodes", VIEW, (self, _, _) -> self.get(self::nodes))
+            .on("GET /cluster/moves", VIEW, (self, _, _) -> self.get(self::moves))
+            .on("PUT /cluster/nodes/*/decommission", ADMINISTER, ClusterResource::decommission)
+            .on("DELETE /cluster/nodes/*/decommission", ADMINISTER, ofNode(ClusterOperations::cancelDecommission))
+            .on("PUT /cluster/nodes/*/maintenance", ADMINISTER, ofNode(ClusterOperations::startMaintenance))
+            .on("DELETE /cluster/nodes/*/maintenance", ADMINISTER, ofNode(ClusterOperations::endMaintenance))
+            .on(
+                    "POST /cluster/rebalance",
+                    ADMINISTER,
+                    (self, call, _) -> self.commit(
+                            call, image -> ClusterOperations.rebalance(image, unpinned(image, call)), "unpin", "topic"))
+            .on(
+                    "DELETE /cluster/rebalance",
+                    ADMINISTER,
+                    (self, call, _) -> self.commit(call, ClusterOperations::pauseBalancing)));
 
     private final ClusterMetadata metadata;
     private final String rack;
@@ -49,33 +72,27 @@ final class ClusterResource implements HttpResource {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) {
-        List<String> path = call.path();
-        boolean isOfNode = path.size() == 4 && path.get(1).equals("nodes");
-        String resource = isOfNode || path.size() == 2 ? path.getLast() : "";
-        if (isOfNode && resource.equals("decommission")) {
-            int node = nodeId(path.get(2));
-            if (isStart(call, "PUT")) {
-                Map<Integer, DiskUsage> disks = disks(metadata.image());
-                return commit(image -> ClusterOperations.decommission(image, node, disks));
-            }
-            return commit(image -> ClusterOperations.cancelDecommission(image, node));
-        }
-        if (isOfNode && resource.equals("maintenance")) {
-            int node = nodeId(path.get(2));
-            return isStart(call, "PUT")
-                    ? commit(image -> ClusterOperations.startMaintenance(image, node))
-                    : commit(image -> ClusterOperations.endMaintenance(image, node));
-        }
-        return switch (isOfNode ? "" : resource) {
-            case "nodes" -> get(call, this::nodes);
-            case "moves" -> get(call, this::moves);
-            case "rebalance" ->
-                isStart(call, "POST", "unpin", "topic")
-                        ? commit(image -> ClusterOperations.rebalance(image, unpinned(image, call)))
-                        : commit(ClusterOperations::pauseBalancing);
-            default -> throw new HttpError(404, "no resource at /" + String.join("/", path));
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private static Route.Handler<ClusterResource> ofNode(
+            BiFunction<ClusterImage, Integer, List<? extends MetadataRecord>> operation) {
+        return (self, call, path) -> {
+            int node = nodeId(path.getFirst());
+            return self.commit(call, image -> operation.apply(image, node));
         };
+    }
+
+    private HttpAnswer decommission(HttpCall call, List<String> path) {
+        int node = nodeId(path.getFirst());
+        Map<Integer, DiskUsage> disks = disks(metadata.image());
+        return commit(call, image -> ClusterOperations.decommission(image, node, disks));
     }
 
     private static int nodeId(String text) {
@@ -84,27 +101,6 @@ final class ClusterResource implements HttpResource {
         } catch (NumberFormatException _) {
             throw new HttpError(400, "the node id must be a number, not " + text);
         }
-    }
-
-    /** Returns true for the method that starts an operation, and false for DELETE, which ends it. */
-    private static boolean isStart(HttpCall call, String method, String... parameters) {
-        boolean isStart = call.method().equals(method);
-        if (!isStart && !call.method().equals("DELETE")) {
-            throw notAllowed(call, method + " or DELETE");
-        }
-        for (String name : call.query().keySet()) {
-            if (!isStart || !List.of(parameters).contains(name)) {
-                throw new HttpError(400, "unknown parameter " + name);
-            }
-        }
-        return isStart;
-    }
-
-    private static HttpError notAllowed(HttpCall call, String allowed) {
-        return new HttpError(
-                405,
-                "method " + call.method() + " is not allowed at /" + String.join("/", call.path()) + "; use "
-                        + allowed);
     }
 
     private static Collection<TopicImage> unpinned(ClusterImage image, HttpCall call) {
@@ -124,7 +120,13 @@ final class ClusterResource implements HttpResource {
                         .toList();
     }
 
-    private HttpAnswer commit(Function<ClusterImage, List<? extends MetadataRecord>> operation) {
+    private HttpAnswer commit(
+            HttpCall call, Function<ClusterImage, List<? extends MetadataRecord>> operation, String... parameters) {
+        for (String name : call.query().keySet()) {
+            if (!List.of(parameters).contains(name)) {
+                throw new HttpError(400, "unknown parameter " + name);
+            }
+        }
         try {
             metadata.decide(operation);
             return HttpAnswer.empty(204);
@@ -137,10 +139,7 @@ final class ClusterResource implements HttpResource {
         }
     }
 
-    private HttpAnswer get(HttpCall call, Function<ClusterImage, Map<String, Object>> content) {
-        if (!call.method().equals("GET")) {
-            throw notAllowed(call, "GET");
-        }
+    private HttpAnswer get(Function<ClusterImage, Map<String, Object>> content) {
         return HttpAnswer.json(200, JsonUtil.toJson(content.apply(metadata.image())));
     }
 

@@ -1,9 +1,13 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.NONE;
+import static io.millrace.api.http.Permission.VIEW;
+
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.config.Secrets;
 import io.millrace.connect.herder.Herder;
 import java.time.Duration;
@@ -23,21 +27,38 @@ public final class ConnectRest implements HttpResource {
     /** The last path segments of the requests that show more of a task than the status topic has. */
     private static final Set<String> TASK_DETAILS = Set.of("status", "health", "metrics", "errors");
 
-    private final Routes routes = new Routes();
+    static final RouteTable<ConnectRest> ROUTES = RouteTable.<ConnectRest>of(routes -> {
+        routes.on("GET /", VIEW, (self, _, _) -> Json.answer(200, Json.object("version", VERSION, "commit", "millrace", "kafka_cluster_id", self.clusterId)));
+        routes.on("GET /health", NONE, (self, _, _) -> self.health.answer());
+        ConnectorsRest.declare(routes.within(self -> new ConnectorsRest(self.herder, self.statuses)));
+        TasksRest.declare(routes.within(self -> new TasksRest(self.herder, self.statuses)));
+        OffsetsRest.declare(routes.within(self -> self.offsets));
+        DetailsRest.declare(routes.within(self -> new DetailsRest(self.herder)));
+        CopiesRest.declare(routes.within(self -> self.copies));
+        PluginsRest.declare(routes.within(self -> self.plugins));
+    }).withJaxRsErrors();
+
     private final Herder herder;
+    private final String clusterId;
+    private final Statuses statuses;
+    private final WorkerHealth health;
+    private final OffsetsRest offsets;
+    private final CopiesRest copies;
+    private final PluginsRest plugins;
 
     public ConnectRest(Herder herder, String clusterId) {
         this.herder = herder;
-        Statuses statuses = new Statuses(herder);
-        routes.on("GET", "/", (_, _) -> Json.answer(200, Json.object("version", VERSION, "commit", "millrace", "kafka_cluster_id", clusterId)));
-        WorkerHealth health = new WorkerHealth(herder::look, HEALTH_LIMIT);
-        routes.on("GET", "/health", (_, _) -> health.answer());
-        new ConnectorsRest(herder, statuses).serve(routes);
-        new TasksRest(herder, statuses).serve(routes);
-        new OffsetsRest(herder).serve(routes);
-        new DetailsRest(herder).serve(routes);
-        new CopiesRest(herder).serve(routes);
-        new PluginsRest(herder).serve(routes);
+        this.clusterId = clusterId;
+        this.statuses = new Statuses(herder);
+        this.health = new WorkerHealth(herder::look, HEALTH_LIMIT);
+        this.offsets = new OffsetsRest(herder);
+        this.copies = new CopiesRest(herder);
+        this.plugins = new PluginsRest(herder);
+    }
+
+    @Override
+    public RouteTable<?> routes() {
+        return ROUTES;
     }
 
     @Override
@@ -51,7 +72,8 @@ public final class ConnectRest implements HttpResource {
             if (call.query().containsKey("expand") || call.path().size() > 2 && TASK_DETAILS.contains(call.path().getLast())) {
                 herder.fetchTaskReports(REPORTS_LIMIT);
             }
-            return routes.answer(call);
+            MediaTypes.check(ROUTES, call);
+            return ROUTES.dispatch(this, call);
         } catch (Exception failure) {
             // Plugins repeat their settings in what they throw.
             String message = failure.getMessage();

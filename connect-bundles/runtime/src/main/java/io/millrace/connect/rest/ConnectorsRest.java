@@ -1,9 +1,15 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW;
+import static io.millrace.api.http.Permission.VIEW_CONFIGS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.config.ConnectorConfig;
 import io.millrace.connect.herder.ConnectorStatus;
 import io.millrace.connect.herder.Herder;
@@ -20,8 +26,6 @@ import java.util.Set;
 /** {@code /connectors}: made, seen, changed, paused, stopped, restarted, deleted. */
 final class ConnectorsRest {
 
-    private static final String CONNECTOR = "/connectors/*";
-
     private final Herder herder;
     private final Statuses statuses;
 
@@ -30,36 +34,41 @@ final class ConnectorsRest {
         this.statuses = statuses;
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/connectors", (call, _) -> Json.answer(200, list(call.query().get("expand"))));
-        routes.taking("POST", "/connectors", (call, _) -> create(call));
-        routes.on("GET", CONNECTOR, (_, path) -> Json.answer(200, statuses.info(path.getFirst())));
-        routes.on("DELETE", CONNECTOR, (call, path) -> {
-            OwnedConnectors.requireDeletable(call, path.getFirst(), herder);
-            herder.delete(path.getFirst());
-            return HttpAnswer.empty(204);
-        });
-        routes.on("GET", CONNECTOR + "/config", (call, path) -> Json.answer(200, config(call, path.getFirst())));
-        routes.taking("PUT", CONNECTOR + "/config", (call, path) -> put(call, path.getFirst()));
-        routes.taking("PATCH", CONNECTOR + "/config", (call, path) -> patch(call, path.getFirst()));
-        routes.taking("PUT", CONNECTOR + "/config/diff", (call, path) -> diff(call, path.getFirst()));
-        routes.on("GET", CONNECTOR + "/status", (_, path) -> Json.answer(200, statuses.of(herder.find(path.getFirst())
-                .orElseThrow(() -> new HttpError(404, "No status found for connector " + path.getFirst())))));
-        routes.on("GET", CONNECTOR + "/metrics", (_, path) -> Json.answer(200, statuses.metrics(path.getFirst())));
-        routes.on("GET", CONNECTOR + "/errors", (_, path) -> Json.answer(200, statuses.errors(path.getFirst())));
-        routes.on("GET", CONNECTOR + "/health", (_, path) -> health(herder.status(path.getFirst())));
-        routes.on("POST", CONNECTOR + "/restart", (call, path) -> restart(call, path.getFirst()));
-        routes.on("PUT", CONNECTOR + "/pause", (_, path) -> target(path.getFirst(), TargetState.PAUSED, 202));
-        routes.on("PUT", CONNECTOR + "/resume", (_, path) -> target(path.getFirst(), TargetState.STARTED, 202));
-        routes.on("PUT", CONNECTOR + "/stop", (_, path) -> target(path.getFirst(), TargetState.STOPPED, 204));
-        routes.on("GET", CONNECTOR + "/topics", (_, path) -> Json.answer(200, Json.object(path.getFirst(),
-                Json.object("topics", herder.find(path.getFirst()).isEmpty() ? Set.of() : herder.topics(path.getFirst())))));
-        routes.on("PUT", CONNECTOR + "/topics/reset", (_, path) -> {
-            if (herder.find(path.getFirst()).isPresent()) {
-                herder.resetTopics(path.getFirst());
-            }
-            return HttpAnswer.empty(202);
-        });
+    static void declare(RouteTable.Builder<ConnectorsRest> routes) {
+        routes.on("GET /connectors?expand=info", VIEW_CONFIGS, ConnectorsRest::all)
+                .on("GET /connectors", VIEW, ConnectorsRest::all)
+                .on("POST /connectors", OPERATE, Body.JSON, (self, call, _) -> self.create(call))
+                .on("GET /connectors/*", VIEW_CONFIGS, (self, _, path) -> Json.answer(200, self.statuses.info(path.getFirst())))
+                .on("DELETE /connectors/*", OPERATE, (self, call, path) -> {
+                    OwnedConnectors.requireDeletable(call, path.getFirst(), self.herder);
+                    self.herder.delete(path.getFirst());
+                    return HttpAnswer.empty(204);
+                })
+                .on("GET /connectors/*/config", VIEW_CONFIGS, (self, call, path) -> Json.answer(200, self.config(call, path.getFirst())))
+                .on("PUT /connectors/*/config", OPERATE, Body.JSON, (self, call, path) -> self.put(call, path.getFirst()))
+                .on("PATCH /connectors/*/config", OPERATE, Body.JSON, (self, call, path) -> self.patch(call, path.getFirst()))
+                .on("PUT /connectors/*/config/diff", OPERATE, Body.JSON, (self, call, path) -> self.diff(call, path.getFirst()))
+                .on("GET /connectors/*/status", VIEW, (self, _, path) -> Json.answer(200, self.statuses.of(self.herder.find(path.getFirst())
+                        .orElseThrow(() -> new HttpError(404, "No status found for connector " + path.getFirst())))))
+                .on("GET /connectors/*/metrics", VIEW, (self, _, path) -> Json.answer(200, self.statuses.metrics(path.getFirst())))
+                .on("GET /connectors/*/errors", VIEW_CONFIGS, (self, _, path) -> Json.answer(200, self.statuses.errors(path.getFirst())))
+                .on("GET /connectors/*/health", VIEW, (self, _, path) -> self.health(self.herder.status(path.getFirst())))
+                .on("POST /connectors/*/restart", OPERATE, (self, call, path) -> self.restart(call, path.getFirst()))
+                .on("PUT /connectors/*/pause", OPERATE, (self, _, path) -> self.target(path.getFirst(), TargetState.PAUSED, 202))
+                .on("PUT /connectors/*/resume", OPERATE, (self, _, path) -> self.target(path.getFirst(), TargetState.STARTED, 202))
+                .on("PUT /connectors/*/stop", OPERATE, (self, _, path) -> self.target(path.getFirst(), TargetState.STOPPED, 204))
+                .on("GET /connectors/*/topics", VIEW, (self, _, path) -> Json.answer(200, Json.object(path.getFirst(),
+                        Json.object("topics", self.herder.find(path.getFirst()).isEmpty() ? Set.of() : self.herder.topics(path.getFirst())))))
+                .on("PUT /connectors/*/topics/reset", OPERATE, (self, _, path) -> {
+                    if (self.herder.find(path.getFirst()).isPresent()) {
+                        self.herder.resetTopics(path.getFirst());
+                    }
+                    return HttpAnswer.empty(202);
+                });
+    }
+
+    private HttpAnswer all(HttpCall call, List<String> path) {
+        return Json.answer(200, list(call.query().get("expand")));
     }
 
     private Object list(List<String> expand) {
@@ -136,7 +145,7 @@ final class ConnectorsRest {
     }
 
     private HttpAnswer patch(HttpCall call, String name) throws Exception {
-        if (!Routes.hasBody(call)) {
+        if (!MediaTypes.hasBody(call)) {
             herder.config(name);
         }
         herder.patch(name, withPasswords(herder, name, Json.strings(Json.body(call.body()))));

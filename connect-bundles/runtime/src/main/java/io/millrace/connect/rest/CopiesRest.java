@@ -1,9 +1,14 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW_CONFIGS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.herder.Copies;
 import io.millrace.connect.herder.Herder;
 import java.io.IOException;
@@ -22,15 +27,24 @@ final class CopiesRest {
         this.copies = new Copies(herder);
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/copies", (_, _) -> list());
-        routes.taking("POST", "/copies", (call, _) -> create(call));
-        routes.on("GET", "/copies/*", (_, path) -> Json.answer(200, copies.status(path.getFirst())));
-        routes.on("DELETE", "/copies/*", (_, path) -> Json.answer(200, copies.delete(path.getFirst())));
-        routes.on("POST", "/copies/*/verify", (call, path) -> start(call, path.getFirst(), "verify"));
-        routes.on("POST", "/copies/*/repair", (call, path) -> start(call, path.getFirst(), "repair"));
-        routes.on("POST", "/copies/*/cutover", (call, path) -> start(call, path.getFirst(), "cutover"));
-        routes.on("POST", "/copies/*/cancel", (call, path) -> start(call, path.getFirst(), "cancel"));
+    /** A copy's status may quote rows. */
+    static void declare(RouteTable.Builder<CopiesRest> routes) {
+        routes.on("GET /copies", VIEW_CONFIGS, (self, _, _) -> self.list())
+                .on("POST /copies", OPERATE, Body.JSON, (self, call, _) -> self.create(call))
+                .on(
+                        "GET /copies/*",
+                        VIEW_CONFIGS,
+                        (self, _, path) -> Json.answer(200, self.copies.status(path.getFirst())))
+                .on(
+                        "DELETE /copies/*",
+                        OPERATE,
+                        (self, _, path) -> Json.answer(200, self.copies.delete(path.getFirst())));
+        for (String operation : List.of("verify", "repair", "cutover", "cancel")) {
+            routes.on(
+                    "POST /copies/*/" + operation,
+                    OPERATE,
+                    (self, call, path) -> self.start(call, path.getFirst(), operation));
+        }
     }
 
     private HttpAnswer list() throws InterruptedException {
@@ -82,7 +96,7 @@ final class CopiesRest {
                             + String.join(", ", call.query().keySet()));
         }
         Map<String, Object> signal = new LinkedHashMap<>(Map.of("type", operation));
-        if (Routes.hasBody(call)) {
+        if (MediaTypes.hasBody(call)) {
             Set<String> flags = switch (operation) {
                 case "cutover" -> Set.of("rows_only", "full", "check_only");
                 case "cancel" -> Set.of();

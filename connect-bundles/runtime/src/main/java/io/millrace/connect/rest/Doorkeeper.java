@@ -5,6 +5,7 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -80,6 +81,11 @@ public final class Doorkeeper implements HttpResource, HealthCheck {
     @Override
     public Set<String> paths() {
         return PATHS;
+    }
+
+    @Override
+    public RouteTable<?> routes() {
+        return ConnectRest.ROUTES;
     }
 
     @Override

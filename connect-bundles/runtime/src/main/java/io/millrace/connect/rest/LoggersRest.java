@@ -1,10 +1,15 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW_CONFIGS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import java.lang.management.PlatformLoggingMXBean;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -53,10 +58,10 @@ final class LoggersRest {
         }
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/admin/loggers", (_, _) -> all());
-        routes.on("GET", "/admin/loggers/*", (_, path) -> one(path.getFirst()));
-        routes.taking("PUT", "/admin/loggers/*", this::set);
+    static void declare(RouteTable.Builder<LoggersRest> routes) {
+        routes.on("GET /admin/loggers", VIEW_CONFIGS, (self, _, _) -> self.all())
+                .on("GET /admin/loggers/*", VIEW_CONFIGS, (self, _, path) -> self.one(path.getFirst()))
+                .on("PUT /admin/loggers/*", OPERATE, Body.JSON, LoggersRest::set);
     }
 
     private PlatformLoggingMXBean levels() {

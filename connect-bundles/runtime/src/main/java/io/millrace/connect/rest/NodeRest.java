@@ -1,10 +1,14 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW_CONFIGS;
+
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.herder.ConnectorDetails;
 import io.millrace.connect.herder.TaskHost;
 import io.millrace.connect.herder.TaskReports;
@@ -19,7 +23,18 @@ import org.apache.kafka.connect.errors.ConnectException;
 /** The part of Kafka Connect's REST API that each node serves itself: its log levels and the reports of its tasks. */
 public final class NodeRest implements HttpResource, AutoCloseable {
 
-    private final Routes routes = new Routes();
+    private static final RouteTable<NodeRest> ROUTES = RouteTable.<NodeRest>of(routes -> {
+                LoggersRest.declare(routes.within(self -> self.loggers));
+                routes.on(
+                        "GET /connect-tasks",
+                        VIEW_CONFIGS,
+                        (self, _, _) -> HttpAnswer.json(200, self.started().encodeReports()));
+                routes.on("POST /connect-tasks/calls", OPERATE, (self, call, _) -> self.callConnector(call));
+            })
+            .withJaxRsErrors();
+
+    private final Supplier<TaskHost> tasks;
+    private final LoggersRest loggers;
     private final Cluster.Subscription subscription;
 
     /**
@@ -27,24 +42,19 @@ public final class NodeRest implements HttpResource, AutoCloseable {
      * @param levels supplies null if the platform does not use its bundled logging
      */
     public NodeRest(Cluster cluster, Supplier<TaskHost> tasks, Supplier<PlatformLoggingMXBean> levels) {
-        LoggersRest loggers = new LoggersRest(levels, cluster);
-        loggers.serve(routes);
+        this.tasks = tasks;
+        loggers = new LoggersRest(levels, cluster);
         subscription = cluster.onChange(loggers::applyClusterChanges);
-        routes.on(
-                "GET",
-                "/connect-tasks",
-                (_, _) -> HttpAnswer.json(200, started(tasks).encodeReports()));
-        routes.on(
-                "POST",
-                "/connect-tasks/calls",
-                (call, _) -> ConnectorDetails.serve(
-                        started(tasks),
-                        call.parameter("connector")
-                                .orElseThrow(() -> new HttpError(400, "the parameter connector is missing")),
-                        call.parameter("signal").map(NodeRest::signal).orElse(null)));
     }
 
-    private static TaskHost started(Supplier<TaskHost> tasks) {
+    private HttpAnswer callConnector(HttpCall call) throws InterruptedException {
+        return ConnectorDetails.serve(
+                started(),
+                call.parameter("connector").orElseThrow(() -> new HttpError(400, "the parameter connector is missing")),
+                call.parameter("signal").map(NodeRest::signal).orElse(null));
+    }
+
+    private TaskHost started() {
         TaskHost host = tasks.get();
         if (host == null) {
             throw new HttpError(503, "the connect runtime is still starting on this node");
@@ -69,8 +79,14 @@ public final class NodeRest implements HttpResource, AutoCloseable {
     }
 
     @Override
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
     public HttpAnswer handle(HttpCall call) throws Exception {
-        return routes.answer(call);
+        MediaTypes.check(ROUTES, call);
+        return ROUTES.dispatch(this, call);
     }
 
     @Override

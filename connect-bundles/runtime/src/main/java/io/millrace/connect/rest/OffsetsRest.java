@@ -1,9 +1,14 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.herder.Herder;
 import io.millrace.connect.herder.Offsets;
 import java.util.List;
@@ -20,13 +25,13 @@ final class OffsetsRest {
         this.offsets = new Offsets(herder);
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/connectors/*/offsets", (_, path) -> Json.answer(200, Json.object("offsets", offsets.of(path.getFirst()))));
-        routes.taking("PATCH", "/connectors/*/offsets", this::alter);
-        routes.on("DELETE", "/connectors/*/offsets", (_, path) -> {
-            offsets.reset(path.getFirst());
-            return message("The offsets for this connector have been reset successfully");
-        });
+    static void declare(RouteTable.Builder<OffsetsRest> routes) {
+        routes.on("GET /connectors/*/offsets", VIEW, (self, _, path) -> Json.answer(200, Json.object("offsets", self.offsets.of(path.getFirst()))))
+                .on("PATCH /connectors/*/offsets", OPERATE, Body.JSON, OffsetsRest::alter)
+                .on("DELETE /connectors/*/offsets", OPERATE, (self, _, path) -> {
+                    self.offsets.reset(path.getFirst());
+                    return message("The offsets for this connector have been reset successfully");
+                });
     }
 
     private HttpAnswer alter(HttpCall call, List<String> path) throws Exception {

@@ -1,7 +1,12 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW;
+
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.catalog.Catalog;
 import io.millrace.connect.catalog.Kind;
 import io.millrace.connect.catalog.VersionRequirement;
@@ -38,11 +43,12 @@ final class PluginsRest {
         this.facts = new PluginFacts(herder);
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/connector-plugins", (call, _) -> Json.answer(200,
-                list(call.parameter("connectorsOnly").map(Boolean::parseBoolean).orElse(true) ? Validation.CONNECTORS : Kind.OF_CONNECTORS)));
-        routes.on("GET", "/connector-plugins/*/config", (call, path) -> Json.answer(200, definition(path.getFirst(), call.parameter("version").orElse(null))));
-        routes.taking("PUT", "/connector-plugins/*/config/validate", (call, path) -> validate(path.getFirst(), Json.strings(Json.body(call.body()))));
+    static void declare(RouteTable.Builder<PluginsRest> routes) {
+        routes.on("GET /connector-plugins", VIEW, (self, call, _) -> Json.answer(200,
+                        self.list(call.parameter("connectorsOnly").map(Boolean::parseBoolean).orElse(true) ? Validation.CONNECTORS : Kind.OF_CONNECTORS)))
+                .on("GET /connector-plugins/*/config", VIEW, (self, call, path) -> Json.answer(200, self.definition(path.getFirst(), call.parameter("version").orElse(null))))
+                .on("PUT /connector-plugins/*/config/validate", OPERATE, Body.JSON,
+                        (self, call, path) -> self.validate(path.getFirst(), Json.strings(Json.body(call.body()))));
     }
 
     /** A class that several plugins have in the same version is there once. */

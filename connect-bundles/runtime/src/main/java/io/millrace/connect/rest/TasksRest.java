@@ -1,7 +1,13 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW;
+import static io.millrace.api.http.Permission.VIEW_CONFIGS;
+
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.connect.herder.Herder;
 import io.millrace.connect.herder.TaskStatus;
 import java.util.ArrayList;
@@ -18,18 +24,18 @@ final class TasksRest {
         this.statuses = statuses;
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/connectors/*/tasks", (_, path) -> list(path.getFirst()));
-        routes.on("GET", "/connectors/*/tasks/*/status", (_, path) -> status(path.getFirst(), number(path.get(1))));
-        routes.on("POST", "/connectors/*/tasks/*/restart", (_, path) -> restart(path.getFirst(), number(path.get(1))));
-        // Between workers only, where Kafka Connect's have more than one: the answer is the one to somebody who is none.
-        routes.taking("POST", "/connectors/*/tasks", (call, _) -> {
-            Json.any(call.body());
-            throw unsigned();
-        });
-        routes.on("PUT", "/connectors/*/fence", (_, _) -> {
-            throw unsigned();
-        });
+    static void declare(RouteTable.Builder<TasksRest> routes) {
+        routes.on("GET /connectors/*/tasks", VIEW_CONFIGS, (self, _, path) -> self.list(path.getFirst()))
+                .on("GET /connectors/*/tasks/*/status", VIEW, (self, _, path) -> self.status(path.getFirst(), number(path.get(1))))
+                .on("POST /connectors/*/tasks/*/restart", OPERATE, (self, _, path) -> self.restart(path.getFirst(), number(path.get(1))))
+                // Between workers only, where Kafka Connect's have more than one: the answer is the one to somebody who is none.
+                .on("POST /connectors/*/tasks", OPERATE, Body.JSON, (_, call, _) -> {
+                    Json.any(call.body());
+                    throw unsigned();
+                })
+                .on("PUT /connectors/*/fence", OPERATE, (_, _, _) -> {
+                    throw unsigned();
+                });
     }
 
     private static HttpError unsigned() {

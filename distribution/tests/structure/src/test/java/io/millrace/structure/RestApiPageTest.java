@@ -2,8 +2,7 @@ package io.millrace.structure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.kernel.access.RoutePermissions;
-import io.millrace.kernel.access.RoutePermissions.Permission;
+import io.millrace.api.http.Permission;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ class RestApiPageTest {
             Permission.NONE, "none",
             Permission.AUTHENTICATED, "any user",
             Permission.VIEW, "`Describe`",
+            Permission.VIEW_DETAILS, "`Describe`",
             Permission.VIEW_CONFIGS, "`DescribeConfigs`",
             Permission.OPERATE, "`AlterConfigs`",
             Permission.ADMINISTER, "`Alter`");
@@ -51,11 +51,13 @@ class RestApiPageTest {
     @Test
     void thePageNamesThePermissionsThatTheNodeChecks() throws IOException {
         Map<String, String> rows = rows(PAGE);
-        assertThat(RoutePermissions.all())
-                .filteredOn(route -> route.query().isEmpty() && rows.containsKey(name(route)))
+        assertThat(RouteTables.routes())
+                .filteredOn(route -> route.permission() != Permission.AUTHENTICATED
+                        && route.query().isEmpty()
+                        && rows.containsKey(RouteTables.name(route)))
                 .hasSizeGreaterThan(60)
-                .allSatisfy(route -> assertThat(rows.get(name(route)))
-                        .as("last column of %s", name(route))
+                .allSatisfy(route -> assertThat(rows.get(RouteTables.name(route)))
+                        .as("last column of %s", RouteTables.name(route))
                         .startsWith(PERMISSION_NAMES.get(route.permission())));
     }
 
@@ -68,10 +70,6 @@ class RestApiPageTest {
         Files.writeString(directory.resolve("linked.md"), "| `POST /c` | [far](far.md) |\n");
         Files.writeString(directory.resolve("far.md"), "| `POST /far` | |\n");
         assertThat(routesWithLinkedPages(page)).containsExactly("GET /a/*", "POST /c", "PUT /a/*/b/*");
-    }
-
-    private static String name(RoutePermissions.Route route) {
-        return route.method() + " " + route.path();
     }
 
     private static Set<String> routesWithLinkedPages(Path page) throws IOException {

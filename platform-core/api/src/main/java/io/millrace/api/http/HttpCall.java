@@ -21,6 +21,12 @@ public record HttpCall(String method, List<String> path, Map<String, List<String
     public static final String CLIENT = "millrace-client";
     public static final String BASE_URL = "millrace-base-url";
     public static final String EXTERNAL = "millrace-external";
+    public static final String RESTRICTED = "millrace-restricted";
+
+    /** Whether the response must not quote records or rows; see {@link Permission#VIEW_DETAILS}. */
+    public boolean isRestricted() {
+        return headers.containsKey(RESTRICTED);
+    }
 
     /** Whether a client sent the request, to this node or to one that forwarded it, and not the platform itself. */
     public boolean isExternal() {

@@ -17,6 +17,14 @@ public interface HttpResource {
     }
 
     /**
+     * The routes that {@link #handle} serves; the server calls it for no other request. Without a table (null), it gets
+     * every request below its paths, but only from administrators.
+     */
+    default RouteTable<?> routes() {
+        return null;
+    }
+
+    /**
      * The duty without which this resource has nothing to tell ({@link io.millrace.api.cluster.Cluster#has}): requests at other nodes are answered by the one
      * that has it. Null if every node answers for itself.
      */

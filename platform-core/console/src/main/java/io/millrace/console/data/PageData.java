@@ -1,15 +1,22 @@
 package io.millrace.console.data;
 
+import static io.millrace.api.http.Permission.ADMINISTER;
+import static io.millrace.api.http.Permission.AUTHENTICATED;
+import static io.millrace.api.http.Permission.VIEW;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.api.record.RecordConverters.Part;
 import io.millrace.caller.Json;
 import io.millrace.caller.KafkaClients;
-import io.millrace.caller.Routes;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -26,78 +33,118 @@ import org.osgi.framework.BundleContext;
 public final class PageData implements HttpResource {
 
     private static final String TOPIC = "/console/data/topics/*";
-    private static final String RECORD = "/console/data/topics/*/records/*/*";
-    private static final String ACLS = "/console/data/acls";
+    private static final String RECORD = TOPIC + "/records/*/*";
     private static final String GROUP = "/console/data/groups/*";
 
-    private final Routes routes = new Routes();
+    /** Most routes need only authentication, because their Kafka clients act as the caller. */
+    public static final RouteTable<PageData> ROUTES = RouteTable.of(routes -> {
+        get(routes, "/console/data/topics", (self, _, _) -> self.topics.list());
+        send(routes, "POST /console/data/topics", (self, call, _) -> self.settings.create(Json.body(call)));
+        get(routes, TOPIC, (self, _, path) -> self.topics.get(path.getFirst()));
+        send(routes, "DELETE " + TOPIC, (self, _, path) -> self.settings.delete(path.getFirst()));
+        send(
+                routes,
+                "POST " + TOPIC + "/partitions",
+                (self, call, path) -> self.settings.addPartitions(path.getFirst(), Json.body(call)));
+        get(routes, TOPIC + "/config", (self, _, path) -> self.settings.describe(path.getFirst()));
+        send(
+                routes,
+                "PUT " + TOPIC + "/config",
+                (self, call, path) -> self.settings.change(path.getFirst(), Json.body(call)));
+        get(routes, TOPIC + "/records", (self, call, path) -> self.records.read(path.getFirst(), call));
+        // POST carries the user's converter settings, which may contain passwords and must not be in a URL.
+        send(routes, "POST " + TOPIC + "/records", (self, call, path) -> self.records.read(path.getFirst(), call));
+        send(routes, "POST " + TOPIC + "/export", (self, call, path) -> self.export.next(path.getFirst(), call));
+        get(routes, RECORD, (self, _, path) -> RecordJson.of(self.stored.get(path)));
+        routes.on(
+                "GET " + RECORD + "/key",
+                AUTHENTICATED,
+                (self, _, path) -> StoredRecords.download(self.stored.get(path), Part.KEY));
+        routes.on(
+                "GET " + RECORD + "/value",
+                AUTHENTICATED,
+                (self, _, path) -> StoredRecords.download(self.stored.get(path), Part.VALUE));
+        send(
+                routes,
+                "POST " + RECORD + "/copies",
+                (self, call, path) -> self.stored.resend(self.stored.get(path), Json.body(call)));
+        send(
+                routes,
+                "POST " + TOPIC + "/written",
+                (self, call, path) -> self.records.serializeOne(path.getFirst(), call));
+        send(
+                routes,
+                "POST " + TOPIC + "/writings",
+                (self, call, path) -> self.records.serializeAll(path.getFirst(), call));
+        send(
+                routes,
+                "POST " + TOPIC + "/readings",
+                (self, call, path) -> self.converters.read(path.getFirst(), Json.body(call)));
+        get(routes, "/console/data/converters", (self, _, _) -> self.converters.names());
+        get(routes, "/console/data/groups", (self, _, _) -> self.groups.list());
+        get(routes, GROUP, (self, _, path) -> self.groups.get(path.getFirst()));
+        send(routes, "DELETE " + GROUP, (self, _, path) -> self.reset.delete(path.getFirst()));
+        send(
+                routes,
+                "POST " + GROUP + "/offsets",
+                (self, call, path) -> self.reset.apply(path.getFirst(), Json.body(call)));
+        get(routes, "/console/data/acls", (self, _, _) -> self.acls.all());
+        send(routes, "POST /console/data/acls", (self, call, _) -> self.acls.create(Json.body(call)));
+        send(routes, "DELETE /console/data/acls", (self, call, _) -> self.acls.delete(call));
+        routes.on("GET /console/data/node", VIEW, (self, _, _) -> Json.response(self.metrics.snapshot()));
+        routes.on(
+                "POST /console/data/plugins",
+                ADMINISTER,
+                Body.JSON,
+                (self, call, _) -> Json.response(self.plugins.install(Json.body(call))));
+    });
+
+    private interface JsonHandler {
+        JsonNode handle(PageData self, HttpCall call, List<String> path) throws Exception;
+    }
+
+    private final Topics topics;
+    private final TopicSettings settings;
+    private final Groups groups;
+    private final GroupReset reset;
+    private final Converters converters;
+    private final Records records;
+    private final RecordExport export;
+    private final StoredRecords stored;
+    private final Acls acls;
+    private final NodeMetrics metrics;
+    private final MavenPlugins plugins;
     private final KafkaClients clients;
 
     public PageData(BundleContext context, NodeConfig config, KafkaClients clients) {
         this.clients = clients;
         Disks disks = new Disks(clients);
         Traffic traffic = new Traffic(context);
-        Topics topics = new Topics(clients, disks, traffic);
-        TopicSettings settings = new TopicSettings(clients, topics);
-        Groups groups = new Groups(clients, topics);
-        GroupReset reset = new GroupReset(clients);
-        Converters converters = new Converters(context, clients);
-        Records records = new Records(clients, converters);
-        RecordExport export = new RecordExport(clients, converters);
-        StoredRecords stored = new StoredRecords(clients, topics);
-        Acls acls = new Acls(clients);
-        NodeMetrics metrics = new NodeMetrics(clients, traffic, disks);
-        MavenPlugins plugins = new MavenPlugins(
+        topics = new Topics(clients, disks, traffic);
+        settings = new TopicSettings(clients, topics);
+        groups = new Groups(clients, topics);
+        reset = new GroupReset(clients);
+        converters = new Converters(context, clients);
+        records = new Records(clients, converters);
+        export = new RecordExport(clients, converters);
+        stored = new StoredRecords(clients, topics);
+        acls = new Acls(clients);
+        metrics = new NodeMetrics(clients, traffic, disks);
+        plugins = new MavenPlugins(
                 context, config.home().resolve("lib/maven"), config.data().resolve("plugins/uploads"));
-        routes.on("GET", "/console/data/topics", (_, _) -> Json.response(topics.list()))
-                .on("POST", "/console/data/topics", (call, _) -> Json.response(settings.create(Json.body(call))))
-                .on("GET", TOPIC, (_, path) -> Json.response(topics.get(path.getFirst())))
-                .on("DELETE", TOPIC, (_, path) -> Json.response(settings.delete(path.getFirst())))
-                .on(
-                        "POST",
-                        TOPIC + "/partitions",
-                        (call, path) -> Json.response(settings.addPartitions(path.getFirst(), Json.body(call))))
-                .on("GET", TOPIC + "/config", (_, path) -> Json.response(settings.describe(path.getFirst())))
-                .on(
-                        "PUT",
-                        TOPIC + "/config",
-                        (call, path) -> Json.response(settings.change(path.getFirst(), Json.body(call))))
-                .on("GET", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
-                // POST carries the user's converter settings, which may contain passwords and must not be in a URL.
-                .on("POST", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
-                .on("POST", TOPIC + "/export", (call, path) -> Json.response(export.next(path.getFirst(), call)))
-                .on("GET", RECORD, (_, path) -> Json.response(RecordJson.of(stored.get(path))))
-                .on("GET", RECORD + "/key", (_, path) -> StoredRecords.download(stored.get(path), Part.KEY))
-                .on("GET", RECORD + "/value", (_, path) -> StoredRecords.download(stored.get(path), Part.VALUE))
-                .on(
-                        "POST",
-                        RECORD + "/copies",
-                        (call, path) -> Json.response(stored.resend(stored.get(path), Json.body(call))))
-                .on(
-                        "POST",
-                        TOPIC + "/written",
-                        (call, path) -> Json.response(records.serializeOne(path.getFirst(), call)))
-                .on(
-                        "POST",
-                        TOPIC + "/writings",
-                        (call, path) -> Json.response(records.serializeAll(path.getFirst(), call)))
-                .on(
-                        "POST",
-                        TOPIC + "/readings",
-                        (call, path) -> Json.response(converters.read(path.getFirst(), Json.body(call))))
-                .on("GET", "/console/data/converters", (_, _) -> Json.response(converters.names()))
-                .on("GET", "/console/data/groups", (_, _) -> Json.response(groups.list()))
-                .on("GET", GROUP, (_, path) -> Json.response(groups.get(path.getFirst())))
-                .on("DELETE", GROUP, (_, path) -> Json.response(reset.delete(path.getFirst())))
-                .on(
-                        "POST",
-                        GROUP + "/offsets",
-                        (call, path) -> Json.response(reset.apply(path.getFirst(), Json.body(call))))
-                .on("GET", ACLS, (_, _) -> Json.response(acls.all()))
-                .on("POST", ACLS, (call, _) -> Json.response(acls.create(Json.body(call))))
-                .on("DELETE", ACLS, (call, _) -> Json.response(acls.delete(call)))
-                .on("GET", "/console/data/node", (_, _) -> Json.response(metrics.snapshot()))
-                .on("POST", "/console/data/plugins", (call, _) -> Json.response(plugins.install(Json.body(call))));
+    }
+
+    private static void get(RouteTable.Builder<PageData> routes, String path, JsonHandler handler) {
+        routes.on(
+                "GET " + path, AUTHENTICATED, (self, call, names) -> Json.response(handler.handle(self, call, names)));
+    }
+
+    private static void send(RouteTable.Builder<PageData> routes, String route, JsonHandler handler) {
+        routes.on(
+                route,
+                AUTHENTICATED,
+                Body.JSON,
+                (self, call, names) -> Json.response(handler.handle(self, call, names)));
     }
 
     @Override
@@ -108,7 +155,7 @@ public final class PageData implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws Exception {
         try {
-            return routes.dispatch(call);
+            return ROUTES.dispatch(this, call);
         } catch (ApiException e) {
             throw new HttpError(status(e), e.getMessage());
         } catch (IllegalStateException e) {

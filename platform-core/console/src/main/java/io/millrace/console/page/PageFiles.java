@@ -1,9 +1,13 @@
 package io.millrace.console.page;
 
+import static io.millrace.api.http.Permission.AUTHENTICATED;
+import static io.millrace.api.http.Permission.NONE;
+
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +22,15 @@ import org.osgi.framework.Bundle;
 
 /** Serves the console's static files, uncached. Their CSP allows only same-origin resources and forbids framing. */
 public final class PageFiles implements HttpResource {
+
+    /** The files are the same for all users, and include the login page. */
+    public static final RouteTable<PageFiles> ROUTES = RouteTable.of(routes -> routes.on(
+                    "GET /", AUTHENTICATED, (self, call, _) -> self.file(call))
+            // Redirects are relative, for proxies with a path prefix. /console and /console/ look the same here but
+            // need different targets, so both first lead to /console/console/.
+            .on("GET /console", NONE, (_, _, _) -> redirect("console/"))
+            .on("GET /console/console", NONE, (_, _, _) -> redirect("../../"))
+            .on("GET /console/**", NONE, (self, call, _) -> self.file(call)));
 
     private static final String DIRECTORY = "page/";
     private static final Map<String, String> TYPES = Map.of(
@@ -60,16 +73,21 @@ public final class PageFiles implements HttpResource {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException {
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private static HttpAnswer redirect(String location) {
+        return new HttpAnswer(308, Map.of("Location", location), new byte[0]);
+    }
+
+    private HttpAnswer file(HttpCall call) throws IOException {
         List<String> path = call.path();
-        // Redirects are relative, for proxies with a path prefix. /console and /console/ look the same here but need
-        // different targets, so both first lead to /console/console/.
-        if (path.equals(List.of("console"))) {
-            return new HttpAnswer(308, Map.of("Location", "console/"), new byte[0]);
-        }
-        if (path.equals(List.of("console", "console"))) {
-            return new HttpAnswer(308, Map.of("Location", "../../"), new byte[0]);
-        }
         String name = path.isEmpty() ? "index.html" : String.join("/", path.subList(1, path.size()));
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         URL file = type == null || path.contains("..") ? null : bundle.getEntry(DIRECTORY + name);

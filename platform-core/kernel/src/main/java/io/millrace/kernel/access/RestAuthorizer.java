@@ -2,7 +2,7 @@ package io.millrace.kernel.access;
 
 import io.millrace.api.broker.Access;
 import io.millrace.api.http.HttpError;
-import io.millrace.kernel.access.RoutePermissions.Permission;
+import io.millrace.api.http.Permission;
 import io.millrace.kernel.session.Sessions;
 import io.millrace.kernel.session.Sessions.Session;
 import java.io.IOException;
@@ -18,10 +18,13 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -107,11 +110,26 @@ public final class RestAuthorizer {
     }
 
     /** Audits another node's request and never denies it: that node has authorized it. See {@link #authorize}. */
-    public void auditNodeRequest(String method, List<String> path, Map<String, List<String>> query, String host) {
-        Access.Wish action = RoutePermissions.of(method, path, query).action();
-        if (action != null) {
-            access.allows(NODE, host, action, method + " /" + String.join("/", path));
+    public void auditNodeRequest(Permission permission, String method, List<String> path, String host) {
+        if (permission.operation() != null) {
+            allows(NODE, host, permission, method, path);
         }
+    }
+
+    /** Whether the principal has an ACL for the permission, which must name an operation. */
+    public boolean allows(String principal, String host, Permission permission, String method, List<String> path) {
+        return access.allows(principal, host, Access.Wish.ofCluster(permission.operation()), request(method, path));
+    }
+
+    private static String request(String method, List<String> path) {
+        return method + " /" + String.join("/", path);
+    }
+
+    /** Returns the operation as Kafka's tools spell it, such as DescribeConfigs. */
+    private static String displayName(Permission permission) {
+        return Stream.of(permission.operation().split("_"))
+                .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining());
     }
 
     /**
@@ -123,32 +141,24 @@ public final class RestAuthorizer {
      * @throws HttpError if authentication or authorization fails
      */
     public Optional<String> authorize(
-            String method,
-            List<String> path,
-            Map<String, List<String>> query,
-            Map<String, String> headers,
-            String host) {
+            Permission permission, String method, List<String> path, Map<String, String> headers, String host) {
         if (access == null) {
             return Optional.empty();
         }
-        Permission permission = RoutePermissions.of(method, path, query);
         if (permission == Permission.NONE) {
             return Optional.of(ANONYMOUS);
         }
         String principal = authenticate(method, headers, host);
-        String request = method + " /" + String.join("/", path);
-        // Any authenticated user may load the console at "/"; API clients get a different response there.
-        boolean needsOnlyAuthentication = permission == Permission.AUTHENTICATED
-                || path.isEmpty() && headers.getOrDefault("accept", "").contains("text/html");
-        if (needsOnlyAuthentication
+        String request = request(method, path);
+        if (permission == Permission.AUTHENTICATED
                 ? principal.equals(ANONYMOUS)
-                : !access.allows(principal, host, permission.action(), request)) {
+                : !allows(principal, host, permission, method, path)) {
             throw principal.equals(ANONYMOUS)
                     ? new HttpError(
                             401, request + " requires authentication; send a user name and password (HTTP Basic)")
                     : new HttpError(
                             403,
-                            principal + " may not " + request + "; it requires the " + permission.displayName()
+                            principal + " may not " + request + "; it requires the " + displayName(permission)
                                     + " permission on the cluster");
         }
         return Optional.of(principal);

@@ -1,5 +1,7 @@
 package io.millrace.kernel.access;
 
+import static io.millrace.api.http.Permission.NONE;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +10,8 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +21,14 @@ import java.util.Set;
  * {@code {"name": ..., "password": ...}}. DELETE logs out. The route needs no authentication.
  */
 public final class SessionResource implements HttpResource {
+
+    private static final RouteTable<SessionResource> ROUTES = RouteTable.of(routes -> routes.on(
+                    "GET /session", NONE, (self, call, _) -> self.describe(call))
+            .on("POST /session", NONE, Body.LOGIN, (self, call, _) -> self.logIn(call))
+            .on(
+                    "DELETE /session",
+                    NONE,
+                    (self, call, _) -> new HttpAnswer(204, self.authorizer.endSession(call.headers()), new byte[0])));
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -32,18 +44,13 @@ public final class SessionResource implements HttpResource {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException {
-        if (call.path().size() > 1) {
-            throw new HttpError(404, "no resource at /" + String.join("/", call.path()));
-        }
-        return switch (call.method()) {
-            case "GET" -> describe(call);
-            case "POST" -> logIn(call);
-            case "DELETE" -> new HttpAnswer(204, authorizer.endSession(call.headers()), new byte[0]);
-            default ->
-                throw new HttpError(
-                        405, "method " + call.method() + " is not allowed at /session; use GET, POST or DELETE");
-        };
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
     }
 
     private HttpAnswer describe(HttpCall call) throws IOException {

@@ -1,5 +1,7 @@
 package io.millrace.kernel.access;
 
+import static io.millrace.api.http.Permission.ADMINISTER;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +11,8 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +24,11 @@ import java.util.Set;
  * DELETE removes the user and its ALLOW ACLs.
  */
 public final class UsersResource implements HttpResource {
+
+    private static final RouteTable<UsersResource> ROUTES = RouteTable.of(routes -> routes.on(
+                    "GET /users", ADMINISTER, (self, _, _) -> self.list())
+            .on("PUT /users/*", ADMINISTER, Body.JSON, (self, call, path) -> self.put(path.getFirst(), body(call)))
+            .on("DELETE /users/*", ADMINISTER, (self, _, path) -> self.remove(path.getFirst())));
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -35,48 +44,38 @@ public final class UsersResource implements HttpResource {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException {
-        List<String> path = call.path();
-        if (path.size() > 2) {
-            throw new HttpError(404, "no resource at /" + String.join("/", path));
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private HttpAnswer list() throws IOException {
+        return HttpAnswer.json(200, JSON.writeValueAsBytes(access.users()));
+    }
+
+    private HttpAnswer put(String name, JsonNode body) {
+        try {
+            List<Wish> actions = actions(body);
+            // ACLs first: if they failed last, the caller would get an error although the user exists.
+            if (!actions.isEmpty()) {
+                access.allow(name, actions);
+            }
+            access.user(name, body.path("password").asText());
+        } catch (IllegalArgumentException e) {
+            throw new HttpError(400, e.getMessage());
         }
-        if (path.size() == 1) {
-            if (!call.method().equals("GET")) {
-                throw new HttpError(
-                        405,
-                        "method " + call.method()
-                                + " is not allowed at /users; use GET, or PUT or DELETE at /users/NAME");
-            }
-            return HttpAnswer.json(200, JSON.writeValueAsBytes(access.users()));
+        return HttpAnswer.empty(204);
+    }
+
+    private HttpAnswer remove(String name) {
+        if (!access.removeUser(name)) {
+            throw new HttpError(404, "user " + name + " does not exist");
         }
-        String name = path.get(1);
-        return switch (call.method()) {
-            case "PUT" -> {
-                try {
-                    JsonNode body = body(call);
-                    List<Wish> actions = actions(body);
-                    // ACLs first: if they failed last, the caller would get an error although the user exists.
-                    if (!actions.isEmpty()) {
-                        access.allow(name, actions);
-                    }
-                    access.user(name, body.path("password").asText());
-                } catch (IllegalArgumentException e) {
-                    throw new HttpError(400, e.getMessage());
-                }
-                yield HttpAnswer.empty(204);
-            }
-            case "DELETE" -> {
-                if (!access.removeUser(name)) {
-                    throw new HttpError(404, "user " + name + " does not exist");
-                }
-                yield HttpAnswer.empty(204);
-            }
-            default ->
-                throw new HttpError(
-                        405,
-                        "method " + call.method() + " is not allowed at /users/" + name
-                                + "; use PUT to set the password or DELETE to remove the user");
-        };
+        return HttpAnswer.empty(204);
     }
 
     /** Returns the actions that Kafka's tools grant to a producer and a consumer. */

@@ -1,5 +1,7 @@
 package io.millrace.kernel.backup;
 
+import static io.millrace.api.http.Permission.ADMINISTER;
+
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Snapshots;
@@ -10,6 +12,7 @@ import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
+import io.millrace.api.http.RouteTable;
 import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.plugin.LivePlugins;
 import java.io.IOException;
@@ -28,6 +31,12 @@ import org.osgi.framework.ServiceReference;
  * Status 503 means that the snapshot is unusable and that a new one may succeed.
  */
 public final class BackupResource implements HttpResource {
+
+    /** A backup has all records and credentials. */
+    private static final RouteTable<BackupResource> ROUTES =
+            RouteTable.of(routes -> routes.on("POST /backups", ADMINISTER, (self, _, _) -> self.take())
+                    .on("POST /backups/*/*", ADMINISTER, BackupResource::step)
+                    .on("GET /backups/*/*", ADMINISTER, BackupResource::step));
 
     private static final int CHUNK_BYTES = 2 << 20;
 
@@ -49,26 +58,25 @@ public final class BackupResource implements HttpResource {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws InterruptedException {
-        List<String> path = call.path();
-        if (!call.method().equals("GET") && !call.method().equals("POST")) {
-            throw new HttpError(405, "method " + call.method() + " is not allowed at /backups; use GET or POST");
-        }
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
         try {
-            if (path.size() == 1 && call.method().equals("POST")) {
-                return take();
-            }
-            if (path.size() == 3 && path.get(1).matches("[\\w-]+")) {
-                return handle(call, snapshot(path.get(1)), path.get(2));
-            }
-            throw notFound(call);
+            return ROUTES.dispatch(this, call);
         } catch (IOException e) {
             throw new HttpError(503, e.getMessage());
         }
     }
 
-    private HttpAnswer handle(HttpCall call, ClusterSnapshot snapshot, String step)
-            throws IOException, InterruptedException {
+    private HttpAnswer step(HttpCall call, List<String> path) throws IOException, InterruptedException {
+        if (!path.getFirst().matches("[\\w-]+")) {
+            throw notFound(call);
+        }
+        ClusterSnapshot snapshot = snapshot(path.getFirst());
+        String step = path.get(1);
         return switch (call.method() + " " + step) {
             case "POST prepare", "POST pause", "POST cut" -> {
                 if (!OtherNodes.isAsked(call)) {

@@ -19,7 +19,7 @@ final class BoundedBody extends FilterInputStream {
 
     static HttpError tooLarge(long limit) {
         return new HttpError(413, "the request body is larger than the " + limit
-                + " bytes allowed; see http.body.max.bytes and plugin.max.bytes");
+                + " bytes allowed" + (limit == RouteMatch.LOGIN_BYTES ? "" : "; see http.body.max.bytes and plugin.max.bytes"));
     }
 
     @Override

@@ -14,11 +14,19 @@ final class ExchangeBody extends FilterInputStream implements DuplexBody {
 
     private final HttpExchange exchange;
     private final long limit;
+    /** Null if the body is not parsed here. */
+    private BodyMemory.Account memory;
 
     ExchangeBody(HttpExchange exchange, long limit) {
         super(new BoundedBody(exchange.getRequestBody(), limit));
         this.exchange = exchange;
         this.limit = limit;
+    }
+
+    /** Must precede the first read. */
+    void chargeTo(BodyMemory.Account account) {
+        memory = account;
+        in = account.meter(in, exchange.getRequestHeaders().containsKey("Content-Length"));
     }
 
     /** Whether the response headers are sent, so that no other response is possible. */
@@ -36,5 +44,9 @@ final class ExchangeBody extends FilterInputStream implements DuplexBody {
     @Override
     public void restartLimit() {
         in = new BoundedBody(exchange.getRequestBody(), limit);
+        if (memory != null) {
+            memory.release();
+            in = memory.meter(in, false);
+        }
     }
 }

@@ -12,6 +12,8 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Permission;
+import io.millrace.api.http.Route.Body;
 import io.millrace.kernel.access.RestAuthorizer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -214,8 +216,12 @@ public final class HttpListener implements AutoCloseable {
 
     private HttpAnswer answerTo(HttpExchange exchange, Routed routed) {
         String method = exchange.getRequestMethod().toUpperCase(Locale.ROOT);
-        URI uri = door.publicUrl().local(exchange.getRequestURI());
+        URI uri = exchange.getRequestURI();
         try {
+            // A prefix such as /console is ambiguous with a route, so the proxy must strip it.
+            URI stripped = door.publicUrl().local(uri);
+            boolean isStripped = !stripped.equals(uri) && !router.hasRoute(Target.of(uri).path());
+            uri = isStripped ? stripped : uri;
             Map<String, String> headers = new HashMap<>();
             exchange.getRequestHeaders().forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values)));
             Target target = Target.of(uri);
@@ -223,34 +229,56 @@ public final class HttpListener implements AutoCloseable {
             if (!METHODS.contains(method)) {
                 throw new HttpError(405, "method " + method + " is not allowed");
             }
-            if (browses(method, headers) && door.publicUrl().lacksSlash(exchange.getRequestURI())) {
+            if (isStripped && browses(method, headers) && door.publicUrl().lacksSlash(exchange.getRequestURI())) {
                 return new HttpAnswer(303, Map.of("Location", exchange.getRequestURI().getRawPath() + "/"), new byte[0]);
             }
             headers.put(HttpCall.BASE_URL, door.publicUrl().orElse(directUrl(headers)));
             String right = method.equals("HEAD") ? "GET" : method;
             String host = exchange.getRemoteAddress().getAddress().getHostAddress();
+            RouteMatch route = RouteMatch.of(router.route(target.path(), browses(method, headers)).orElse(null), right, target);
+            // The route may be one that needs no authentication.
+            if (route.resource() == null && !router.isComplete()) {
+                throw new HttpError(503, "the node is still starting; /" + String.join("/", target.path()) + " is not available yet");
+            }
             if (exchange instanceof HttpsExchange encrypted && door.entrance().isNode(encrypted.getSSLSession())) {
-                door.entrance().auditNodeRequest(right, target.path(), target.query(), host);
+                door.entrance().auditNodeRequest(route.permission(), right, target.path(), host);
             } else {
                 headers.put(HttpCall.CLIENT, host);
                 headers.remove(HttpCall.CALLER);
-                door.entrance().authorize(right, target.path(), target.query(), headers, host).ifPresent(caller -> headers.put(HttpCall.CALLER, caller));
+                door.entrance().authorize(route.permission(), right, target.path(), headers, host).ifPresent(caller -> headers.put(HttpCall.CALLER, caller));
+                if (route.permission() == Permission.VIEW_DETAILS && headers.containsKey(HttpCall.CALLER)
+                        && !door.entrance().allows(headers.get(HttpCall.CALLER), host, Permission.VIEW_CONFIGS, right, target.path())) {
+                    headers.put(HttpCall.RESTRICTED, "true");
+                }
                 // Without authentication, only its own header tells a node from a client.
                 if (headers.containsKey(HttpCall.CALLER) || !headers.containsKey("millrace-node")) {
                     headers.put(HttpCall.EXTERNAL, "true");
                 }
             }
-            HttpResource resource = router.route(target.path(), browses(method, headers))
-                    .orElseThrow(() -> nothingAt("/" + String.join("/", target.path())));
+            HttpResource resource = route.resource();
+            if (resource == null) {
+                throw new HttpError(404, "no resource at /" + String.join("/", target.path()));
+            }
             routed.path = Router.servedAt(resource, target.path());
-            long limit = resource instanceof Upload upload ? upload.largestBody() : largestBody;
+            if (!route.isRouted()) {
+                return resource.routes().unrouted(right, target.path());
+            }
+            long limit = route.maxBodyBytes(largestBody);
             if (contentLength(headers) > limit) {
                 throw BoundedBody.tooLarge(limit);
             }
-            HttpCall call = new HttpCall(method.equals("HEAD") ? "GET" : method, target.path(), target.query(), Map.copyOf(headers),
-                    new ExchangeBody(exchange, limit));
+            ExchangeBody body = new ExchangeBody(exchange, limit);
+            HttpCall call = new HttpCall(right, target.path(), target.query(), Map.copyOf(headers), body);
             HttpAnswer elsewhere = elsewhere(resource.duty(), uri, call);
-            return elsewhere != null ? elsewhere : resource.handle(call);
+            if (elsewhere != null) {
+                return elsewhere;
+            }
+            try (BodyMemory.Account memory = BodyMemory.OF_NODE.open(route.permission() != Permission.NONE)) {
+                if (route.body() != Body.FILE && resource.routes() != null) {
+                    body.chargeTo(memory);
+                }
+                return resource.handle(call);
+            }
         } catch (HttpError e) {
             if (e.status() == UNKNOWN && browses(method, Map.of("accept", String.valueOf(exchange.getRequestHeaders().getFirst("Accept"))))) {
                 return new HttpAnswer(303, Map.of("Location", loginPage(uri), "Cache-Control", "no-store"), new byte[0]);
@@ -287,12 +315,6 @@ public final class HttpListener implements AutoCloseable {
         neighbours.isFromNode(call.headers());
         Cluster cluster = duty == null ? null : neighbours.cluster();
         return cluster == null ? null : new RequestForwarder(neighbours).forward(duty, cluster, target, call);
-    }
-
-    /** Before everything has started, nobody may take what is still to come for missing. */
-    private HttpError nothingAt(String path) {
-        return router.isComplete() ? new HttpError(404, "no resource at " + path)
-                : new HttpError(503, "the node is still starting; " + path + " is not available yet");
     }
 
     private static long contentLength(Map<String, String> headers) {

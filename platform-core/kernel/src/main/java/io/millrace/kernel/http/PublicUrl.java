@@ -1,6 +1,5 @@
 package io.millrace.kernel.http;
 
-import io.millrace.kernel.access.RoutePermissions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -19,16 +18,12 @@ public final class PublicUrl {
     private final String authority;
 
     private final String prefix;
-    private final boolean stripsPrefix;
 
     private PublicUrl(String scheme, String host, String authority, String prefix) {
         this.scheme = scheme;
         this.host = host;
         this.authority = authority;
         this.prefix = prefix;
-        // A prefix such as /console is ambiguous with a route, so the proxy must strip it.
-        this.stripsPrefix = !prefix.isEmpty()
-                && RoutePermissions.all().stream().noneMatch(route -> (route.path() + "/").startsWith(prefix + "/"));
     }
 
     /**
@@ -88,13 +83,13 @@ public final class PublicUrl {
 
     /** Whether the request is for the prefix without the final slash, which the page's relative links need. */
     boolean lacksSlash(URI target) {
-        return stripsPrefix && prefix.equals(target.getRawPath());
+        return !prefix.isEmpty() && prefix.equals(target.getRawPath());
     }
 
     /** The target without the path prefix, whether or not the proxy has removed it. */
     URI local(URI target) {
         String path = target.getRawPath();
-        if (!stripsPrefix || path == null || !(path + "/").startsWith(prefix + "/")) {
+        if (prefix.isEmpty() || path == null || !(path + "/").startsWith(prefix + "/")) {
             return target;
         }
         String rest = path.substring(prefix.length()).replaceFirst("^/*", "/");

@@ -31,7 +31,8 @@ final class RequestForwarder {
             "if-match",
             "if-none-match",
             "user-agent",
-            HttpCall.EXTERNAL);
+            HttpCall.EXTERNAL,
+            HttpCall.RESTRICTED);
     /** Response headers that each server sets itself. */
     private static final Set<String> HOP_HEADERS =
             Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");

@@ -65,6 +65,10 @@ final class Router implements AutoCloseable {
         return path.isEmpty() ? Optional.ofNullable(byPath.get("")) : Optional.empty();
     }
 
+    boolean hasRoute(List<String> path) {
+        return !path.isEmpty() && route(path).filter(resource -> resource.routes() == null || resource.routes().hasPath(path)).isPresent();
+    }
+
     /** The one of the resource's paths that the request's path starts with. */
     static String servedAt(HttpResource resource, List<String> path) {
         for (int length = path.size(); length > 0; length--) {

@@ -117,7 +117,13 @@ public final class WorkerRest implements AutoCloseable {
         Filter filter = new WorkerFilter(
                 login,
                 responseHeaders,
-                uri -> restrict(Target.of(publicUrl.local(uri)).path(), isAdmin),
+                uri -> {
+                    restrict(Target.of(publicUrl.local(uri)).path(), isAdmin);
+                    // A path that is a route as it stands keeps its prefix.
+                    if (!isAdmin) {
+                        restrict(Target.of(uri).path(), false);
+                    }
+                },
                 new PeerNodes(context)::cluster);
         return new Door(
                 RestAuthorizer.UNSECURED,

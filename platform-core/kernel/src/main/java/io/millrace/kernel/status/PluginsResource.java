@@ -1,10 +1,15 @@
 package io.millrace.kernel.status;
 
+import static io.millrace.api.http.Permission.ADMINISTER;
+import static io.millrace.api.http.Permission.VIEW;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.api.plugin.Delivery;
 import io.millrace.api.plugin.PluginChange;
 import io.millrace.api.plugin.PluginEvent;
@@ -46,6 +51,24 @@ import java.util.stream.Stream;
  */
 public final class PluginsResource implements Upload {
 
+    private static final RouteTable<PluginsResource> ROUTES = RouteTable.of(routes -> routes
+            .on("GET /plugins", VIEW, (self, call, _) -> self.list(call))
+            .on("POST /plugins", ADMINISTER, Body.FILE, (self, call, _) -> self.install(call))
+            .on("GET /plugins/events", VIEW, (self, call, _) -> self.events(call))
+            .on("GET /plugins/leaks", VIEW, (self, _, _) -> json(200, self.leaks.now()))
+            .on("POST /plugins/leaks", ADMINISTER, (self, call, _) -> json(200, self.leaks.collected(flag(call, "dump"))))
+            .on("GET /plugins/*", VIEW, (self, _, path) -> self.one(path.getFirst()))
+            .on("PUT /plugins/*", ADMINISTER, Body.FILE,
+                    (self, call, path) -> json(200, self.received(call, delivery -> self.plugins.update(path.getFirst(), delivery))))
+            .on("DELETE /plugins/*", ADMINISTER, (self, _, path) -> self.removed(path.getFirst(), null))
+            .on("GET /plugins/*/history", VIEW, (self, _, path) -> self.history(path.getFirst()))
+            .on("POST /plugins/*/rollback", ADMINISTER,
+                    (self, call, path) -> json(200, self.plugins.rollback(path.getFirst(), call.parameter("version").orElse(null))))
+            .on("POST /plugins/*/follow", ADMINISTER, (self, call, path) -> self.follow(call, path.getFirst()))
+            .on("GET /plugins/files/*", ADMINISTER, (self, call, path) -> self.part(call, path.getFirst()))
+            .on("GET /plugins/*/versions/*", VIEW, (self, _, path) -> self.version(path.getFirst(), path.get(1)))
+            .on("DELETE /plugins/*/versions/*", ADMINISTER, (self, _, path) -> self.removed(path.getFirst(), path.get(1))));
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long LONGEST_WAIT_MS = 30_000;
     private static final int PART_BYTES = 4 << 20;
@@ -86,31 +109,14 @@ public final class PluginsResource implements Upload {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException, InterruptedException {
-        List<String> path = call.path();
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
         try {
-            return switch (path.size()) {
-                case 1 -> all(call);
-                case 2 -> switch (path.get(1)) {
-                    case "events" -> events(call);
-                    case "leaks" -> leaks(call);
-                    default -> one(call, path.get(1));
-                };
-                case 3 -> switch (path.get(2)) {
-                    case String sha256 when path.get(1).equals("files") && SHA256.matcher(sha256).matches() -> part(call, sha256);
-                    case "follow" -> follow(call, path.get(1));
-                    case "history" -> history(call, path.get(1));
-                    case "rollback" -> rollback(call, path.get(1));
-                    default -> throw nothingAt(path);
-                };
-                case 4 -> {
-                    if (!path.get(2).equals("versions")) {
-                        throw nothingAt(path);
-                    }
-                    yield version(call, path.get(1), path.get(3));
-                }
-                default -> throw nothingAt(path);
-            };
+            return ROUTES.dispatch(this, call);
         } catch (UnknownPluginException e) {
             throw new HttpError(404, e.getMessage());
         } catch (PluginExistsException e) {
@@ -120,44 +126,25 @@ public final class PluginsResource implements Upload {
         }
     }
 
-    private static HttpError nothingAt(List<String> path) {
-        return new HttpError(404, "no resource at /" + String.join("/", path));
+    private HttpAnswer list(HttpCall call) throws IOException, PluginException {
+        return json(200, plugins.list().stream()
+                .filter(plugin -> call.parameter("filename").map(file -> plugin.name().equals(PluginArchive.plainName(file))).orElse(true))
+                .filter(plugin -> call.parameter("sha256").map(sum -> plugin.current() && plugins.isFrom(plugin.name(), sum.toLowerCase(Locale.ROOT))).orElse(true))
+                .toList());
     }
 
-    private HttpAnswer all(HttpCall call) throws IOException, PluginException {
-        return switch (call.method()) {
-            case "GET" -> json(200, plugins.list().stream()
-                    .filter(plugin -> call.parameter("filename").map(file -> plugin.name().equals(PluginArchive.plainName(file))).orElse(true))
-                    .filter(plugin -> call.parameter("sha256").map(sum -> plugin.current() && plugins.isFrom(plugin.name(), sum.toLowerCase(Locale.ROOT))).orElse(true))
-                    .toList());
-            case "POST" -> json(201, received(call, call.parameter("beside").map(Boolean::parseBoolean).orElse(false)
-                    ? plugins::installBeside : plugins::install));
-            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins; use GET to list or POST to install");
-        };
+    private HttpAnswer install(HttpCall call) throws IOException, PluginException {
+        return json(201, received(call, flag(call, "beside") ? plugins::installBeside : plugins::install));
     }
 
-    private HttpAnswer one(HttpCall call, String name) throws IOException, PluginException {
-        return switch (call.method()) {
-            case "GET" -> json(200, plugins.list().stream().filter(plugin -> plugin.name().equals(name) && plugin.current()).findFirst()
-                    .orElseThrow(() -> new HttpError(404, "plugin " + name + " is not installed")));
-            case "PUT" -> json(200, received(call, delivery -> plugins.update(name, delivery)));
-            case "DELETE" -> {
-                yield removed(name, null);
-            }
-            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins/" + name
-                    + "; use GET to describe, PUT to update or DELETE to remove");
-        };
+    private HttpAnswer one(String name) throws IOException, PluginException {
+        return json(200, plugins.list().stream().filter(plugin -> plugin.name().equals(name) && plugin.current()).findFirst()
+                .orElseThrow(() -> new HttpError(404, "plugin " + name + " is not installed")));
     }
 
-    private HttpAnswer version(HttpCall call, String name, String version) throws IOException, PluginException {
-        return switch (call.method()) {
-            case "GET" -> json(200, plugins.list().stream().filter(plugin -> plugin.name().equals(name) && plugin.version().equals(version)).findFirst()
-                    .orElseThrow(() -> new HttpError(404, "plugin " + name + " " + version + " is not installed")));
-            case "DELETE" -> {
-                yield removed(name, version);
-            }
-            default -> throw new HttpError(405, "method " + call.method() + " is not allowed here; use GET to describe or DELETE to remove the version");
-        };
+    private HttpAnswer version(String name, String version) throws IOException, PluginException {
+        return json(200, plugins.list().stream().filter(plugin -> plugin.name().equals(name) && plugin.version().equals(version)).findFirst()
+                .orElseThrow(() -> new HttpError(404, "plugin " + name + " " + version + " is not installed")));
     }
 
     private HttpAnswer removed(String name, String version) throws IOException, PluginException {
@@ -166,7 +153,9 @@ public final class PluginsResource implements Upload {
     }
 
     private HttpAnswer part(HttpCall call, String sha256) throws IOException, PluginException {
-        require("GET", call);
+        if (!SHA256.matcher(sha256).matches()) {
+            throw new HttpError(404, "no resource at /plugins/files/" + sha256);
+        }
         Path file = plugins.content(sha256).orElseThrow(() -> new HttpError(404, "no plugin on this node has the file " + sha256));
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(Math.min(number(call, "from"), Files.size(file)));
@@ -175,7 +164,6 @@ public final class PluginsResource implements Upload {
     }
 
     private HttpAnswer follow(HttpCall call, String name) throws PluginException, InterruptedException {
-        require("POST", call);
         SharedPlugins shared = plugins.shared();
         if (shared == null) {
             throw new HttpError(503, "this node is still starting; it will synchronize its plugins afterwards");
@@ -184,8 +172,7 @@ public final class PluginsResource implements Upload {
         return HttpAnswer.empty(204);
     }
 
-    private HttpAnswer history(HttpCall call, String name) throws IOException, PluginException {
-        require("GET", call);
+    private HttpAnswer history(String name) throws IOException, PluginException {
         List<PluginChange> changes = plugins.history(name);
         if (changes.isEmpty() && plugins.list().stream().noneMatch(plugin -> plugin.name().equals(name))) {
             throw new HttpError(404, "plugin " + name + " was never installed");
@@ -198,14 +185,8 @@ public final class PluginsResource implements Upload {
         return json(200, list);
     }
 
-    private HttpAnswer rollback(HttpCall call, String name) throws IOException, PluginException {
-        require("POST", call);
-        return json(200, plugins.rollback(name, call.parameter("version").orElse(null)));
-    }
-
     /** Long poll: {@code ?after=} the last sequence known, {@code ?wait=} milliseconds to stay for news. */
     private HttpAnswer events(HttpCall call) throws IOException, InterruptedException {
-        require("GET", call);
         long wait = Math.min(number(call, "wait"), LONGEST_WAIT_MS);
         ArrayNode list = JSON.createArrayNode();
         for (PluginEvent event : plugins.events(number(call, "after"), Duration.ofMillis(wait))) {
@@ -213,14 +194,6 @@ public final class PluginsResource implements Upload {
                     .put("version", event.version()).put("step", event.step().name()).put("detail", event.detail()).put("took_ms", event.tookMs());
         }
         return json(200, list);
-    }
-
-    private HttpAnswer leaks(HttpCall call) throws IOException, InterruptedException {
-        return switch (call.method()) {
-            case "GET" -> json(200, leaks.now());
-            case "POST" -> json(200, leaks.collected(call.parameter("dump").map(Boolean::parseBoolean).orElse(false)));
-            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins/leaks; use GET, or POST to run a garbage collection first");
-        };
     }
 
     private static long number(HttpCall call, String parameter) {
@@ -232,10 +205,8 @@ public final class PluginsResource implements Upload {
         }
     }
 
-    private static void require(String method, HttpCall call) {
-        if (!call.method().equals(method)) {
-            throw new HttpError(405, "method " + call.method() + " is not allowed at /" + String.join("/", call.path()) + "; use " + method);
-        }
+    private static boolean flag(HttpCall call, String parameter) {
+        return call.parameter(parameter).map(Boolean::parseBoolean).orElse(false);
     }
 
     private interface DeliveryUse {

@@ -1,5 +1,8 @@
 package io.millrace.kernel.status;
 
+import static io.millrace.api.http.Permission.NONE;
+import static io.millrace.api.http.Permission.VIEW;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.broker.Broker;
@@ -9,6 +12,7 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -17,9 +21,12 @@ import org.osgi.framework.BundleContext;
 /** The probes for supervisors and load balancers. They are never forwarded, and a failure says why. */
 public final class ProbesResource implements HttpResource {
 
-    private static final String LIVE = "health/live";
-    private static final String READY = "health/ready";
-    private static final String SAFE_TO_STOP = "health/safe-to-stop";
+    private static final RouteTable<ProbesResource> ROUTES = RouteTable.of(routes -> routes.on(
+                    "GET /health/live",
+                    NONE,
+                    (_, _, _) -> HttpAnswer.json(200, status("live").toString()))
+            .on("GET /health/ready", NONE, (self, call, _) -> self.ready(call))
+            .on("GET /health/safe-to-stop", VIEW, (self, _, _) -> self.safeToStop()));
 
     private final BundleContext context;
     private final BooleanSupplier isStarted;
@@ -32,37 +39,37 @@ public final class ProbesResource implements HttpResource {
 
     @Override
     public Set<String> paths() {
-        return Set.of(LIVE, READY, SAFE_TO_STOP);
+        return Set.of("health/live", "health/ready", "health/safe-to-stop");
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) {
-        String path = String.join("/", call.path());
-        if (!paths().contains(path)) {
-            throw new HttpError(404, "no resource at /" + path);
-        }
-        if (!call.method().equals("GET")) {
-            throw new HttpError(405, "method " + call.method() + " is not allowed at /" + path + "; use GET");
-        }
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        switch (path) {
-            case READY -> {
-                Optional<Obstacle> obstacle = notStarted().or(() -> readiness().flatMap(Readiness::notReady));
-                // Only a secured node names the caller, and it lets anyone call this route.
-                boolean isSecured = call.headers().containsKey(HttpCall.CALLER);
-                failIfPresent(obstacle.map(isSecured ? Obstacle::summary : Obstacle::detail));
-                body.put("status", "ready");
-            }
-            case SAFE_TO_STOP -> {
-                failIfPresent(notStarted()
-                        .or(() -> readiness().flatMap(Readiness::notSafeToStop))
-                        .map(Obstacle::detail));
-                body.put("status", "safe");
-                readiness().flatMap(Readiness::unavoidableOutage).ifPresent(outage -> body.put("warning", outage));
-            }
-            default -> body.put("status", "live");
-        }
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private HttpAnswer ready(HttpCall call) {
+        Optional<Obstacle> obstacle = notStarted().or(() -> readiness().flatMap(Readiness::notReady));
+        // Only a secured node names the caller, and it lets anyone call this route.
+        failIfPresent(obstacle.map(call.caller().isPresent() ? Obstacle::summary : Obstacle::detail));
+        return HttpAnswer.json(200, status("ready").toString());
+    }
+
+    private HttpAnswer safeToStop() {
+        failIfPresent(notStarted()
+                .or(() -> readiness().flatMap(Readiness::notSafeToStop))
+                .map(Obstacle::detail));
+        ObjectNode body = status("safe");
+        readiness().flatMap(Readiness::unavoidableOutage).ifPresent(outage -> body.put("warning", outage));
         return HttpAnswer.json(200, body.toString());
+    }
+
+    private static ObjectNode status(String status) {
+        return JsonNodeFactory.instance.objectNode().put("status", status);
     }
 
     private static void failIfPresent(Optional<String> reason) {

@@ -1,5 +1,8 @@
 package io.millrace.kernel.status;
 
+import static io.millrace.api.http.Permission.AUTHENTICATED;
+import static io.millrace.api.http.Permission.VIEW;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,13 +13,13 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.RouteTable;
 import io.millrace.api.plugin.PluginManager;
 import io.millrace.kernel.plugin.RetiredLoaders;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Set;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -24,6 +27,10 @@ import org.osgi.util.tracker.ServiceTracker;
 
 /** {@code GET /status}: what runs on this node and how it fares. {@code GET /status/kafka}: its Kafka cluster. */
 public final class StatusResource implements HttpResource, AutoCloseable {
+
+    private static final RouteTable<StatusResource> ROUTES = RouteTable.of(routes -> routes
+            .on("GET /status", VIEW, (self, _, _) -> self.status())
+            .on("GET /status/kafka", AUTHENTICATED, (self, _, _) -> self.kafka()));
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -67,17 +74,16 @@ public final class StatusResource implements HttpResource, AutoCloseable {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException {
-        boolean isKafka = call.path().equals(List.of("status", "kafka"));
-        if (call.path().size() > 1 && !isKafka) {
-            throw new HttpError(404, "no resource at /" + String.join("/", call.path()));
-        }
-        if (!call.method().equals("GET")) {
-            throw new HttpError(405, "method " + call.method() + " is not allowed at /status; use GET");
-        }
-        if (isKafka) {
-            return kafka();
-        }
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private HttpAnswer status() throws IOException {
         ObjectNode root = JSON.createObjectNode();
         root.put("version", context.getBundle().getVersion().toString());
         root.put("pid", ProcessHandle.current().pid());

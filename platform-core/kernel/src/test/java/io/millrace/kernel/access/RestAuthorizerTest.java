@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.broker.Access;
 import io.millrace.api.http.HttpError;
-import io.millrace.kernel.access.RoutePermissions.Permission;
-import io.millrace.kernel.access.RoutePermissions.Route;
+import io.millrace.api.http.Permission;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,13 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RestAuthorizerTest {
 
@@ -96,17 +94,11 @@ class RestAuthorizerTest {
         authorizer = RestAuthorizer.of(new Users(stamps), run, true, Duration.ofHours(1));
     }
 
-    private void request(Route route, String authorization) {
-        List<String> path = Stream.of(route.path().replace("*", "some").split("/"))
-                .filter(segment -> !segment.isEmpty())
-                .toList();
-        Map<String, List<String>> query = route.query().isEmpty()
-                ? Map.of()
-                : Map.of(route.query().split("=")[0], List.of(route.query().split("=")[1]));
+    private void request(Permission permission, String authorization) {
         authorizer.authorize(
-                route.method(),
-                path,
-                query,
+                permission,
+                "GET",
+                List.of("some"),
                 authorization == null ? Map.of() : Map.of("authorization", authorization),
                 "127.0.0.1");
     }
@@ -115,42 +107,35 @@ class RestAuthorizerTest {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    static Stream<Route> routes() {
-        return RoutePermissions.all().stream();
-    }
-
     @ParameterizedTest
-    @MethodSource("routes")
-    void everyRouteRequiresItsPermission(Route route) {
-        if (route.permission() == Permission.NONE) {
-            assertThatCode(() -> request(route, null)).doesNotThrowAnyException();
+    @EnumSource
+    void aPermissionAdmitsExactlyItsHolders(Permission permission) {
+        if (permission == Permission.NONE) {
+            assertThatCode(() -> request(permission, null)).doesNotThrowAnyException();
             return;
         }
-        assertThatThrownBy(() -> request(route, null))
+        assertThatThrownBy(() -> request(permission, null))
                 .isInstanceOfSatisfying(
                         HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
-        if (route.permission() == Permission.AUTHENTICATED) {
-            assertThatCode(() -> request(route, basic("nobody", "right"))).doesNotThrowAnyException();
+        if (permission == Permission.AUTHENTICATED) {
+            assertThatCode(() -> request(permission, basic("nobody", "right"))).doesNotThrowAnyException();
             return;
         }
-        assertThatThrownBy(() -> request(route, basic("nobody", "right")))
+        assertThatThrownBy(() -> request(permission, basic("nobody", "right")))
                 .isInstanceOfSatisfying(
                         HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
-        assertThatCode(() -> request(route, basic(route.permission().action().operation(), "right")))
+        assertThatCode(() -> request(permission, basic(permission.operation(), "right")))
                 .doesNotThrowAnyException();
-        assertThatCode(() -> request(route, basic("root", "right"))).doesNotThrowAnyException();
-    }
-
-    @Test
-    void unlistedRoutesAreForAdministratorsOnly() {
-        Route unknown = new Route("POST", "/connectors/some/surprise", "", Permission.ADMINISTER);
-        assertThatThrownBy(() -> request(unknown, basic("ALTER_CONFIGS", "right")))
-                .isInstanceOf(HttpError.class);
-        assertThatCode(() -> request(unknown, basic("ALTER", "right"))).doesNotThrowAnyException();
+        assertThatCode(() -> request(permission, basic("root", "right"))).doesNotThrowAnyException();
     }
 
     private Optional<String> browse(String method, String path, Map<String, String> headers) {
-        return authorizer.authorize(method, List.of(path.split("/")), Map.of(), headers, "127.0.0.1");
+        return authorizer.authorize(
+                path.equals("status") ? Permission.VIEW : Permission.ADMINISTER,
+                method,
+                List.of(path.split("/")),
+                headers,
+                "127.0.0.1");
     }
 
     private static String cookie(Map<String, String> response) {
@@ -193,19 +178,17 @@ class RestAuthorizerTest {
 
     @Test
     void aTokenAuthenticatesLikeAPassword() {
-        Route status = new Route("GET", "/status", "", Permission.VIEW);
-        assertThatCode(() -> request(status, "Bearer of-DESCRIBE")).doesNotThrowAnyException();
-        assertThatThrownBy(() -> request(status, "Bearer of-nobody"))
+        assertThatCode(() -> request(Permission.VIEW, "Bearer of-DESCRIBE")).doesNotThrowAnyException();
+        assertThatThrownBy(() -> request(Permission.VIEW, "Bearer of-nobody"))
                 .isInstanceOfSatisfying(
                         HttpError.class, e -> assertThat(e.status()).isEqualTo(403));
     }
 
     @Test
     void aWrongPasswordIsRejected() {
-        Route status = new Route("GET", "/status", "", Permission.VIEW);
         for (String wrong :
                 List.of(basic("root", "wrong"), "Basic !", "Basic cm9vdA==", "Digest x", "Bearer x", "Bearer ")) {
-            assertThatThrownBy(() -> request(status, wrong))
+            assertThatThrownBy(() -> request(Permission.VIEW, wrong))
                     .as(wrong)
                     .isInstanceOfSatisfying(
                             HttpError.class, e -> assertThat(e.status()).isEqualTo(401));
@@ -215,8 +198,7 @@ class RestAuthorizerTest {
     @Test
     void theSecretInTheDataDirectoryAuthenticatesTheOperator() throws IOException {
         Path secret = run.resolve("rest.secret");
-        assertThatCode(() -> request(
-                        new Route("POST", "/plugins", "", Permission.ADMINISTER), "Bearer " + Files.readString(secret)))
+        assertThatCode(() -> request(Permission.ADMINISTER, "Bearer " + Files.readString(secret)))
                 .doesNotThrowAnyException();
         assertThat(Files.getPosixFilePermissions(secret)).hasToString("[OWNER_READ, OWNER_WRITE]");
     }

@@ -1,5 +1,9 @@
 package io.millrace.streams.job;
 
+import static io.millrace.api.http.Permission.ADMINISTER;
+import static io.millrace.api.http.Permission.OPERATE;
+import static io.millrace.api.http.Permission.VIEW_CONFIGS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -8,6 +12,9 @@ import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.Route.Handler;
+import io.millrace.api.http.RouteTable;
 import io.millrace.streams.flow.StorePage;
 import io.millrace.streams.flow.StoreScan;
 import java.io.IOException;
@@ -26,6 +33,26 @@ import java.util.stream.Collectors;
 
 /** Serves {@code /jobs} for the whole cluster: merges the status from all nodes and forwards store queries. */
 final class ClusterJobsResource implements HttpResource {
+
+    private static final RouteTable<ClusterJobsResource> ROUTES = RouteTable.of(routes -> routes.on(
+                    "GET /jobs", VIEW_CONFIGS, merged((local, _, _) -> local.list()))
+            .on("POST /jobs", OPERATE, Body.JSON, (self, call, _) -> self.local.create(call, null))
+            .on("GET /jobs/*", VIEW_CONFIGS, merged((local, _, path) -> local.status(path.getFirst())))
+            .on("DELETE /jobs/*", OPERATE, ClusterJobsResource::delete)
+            .on(
+                    "POST /jobs/*/run",
+                    ADMINISTER,
+                    Body.JSON,
+                    (self, call, path) -> self.local.create(call, path.getFirst()))
+            .on("POST /jobs/*/restart", OPERATE, anyNode((local, _, path) -> local.restart(path.getFirst())))
+            .on("GET /jobs/*/plan", VIEW_CONFIGS, anyNode((local, call, path) -> local.plan(call, path.getFirst())))
+            .on("GET /jobs/*/stores", VIEW_CONFIGS, anyNode((local, _, path) -> local.stores(path.getFirst())))
+            .on(
+                    "GET /jobs/*/stores/*",
+                    OPERATE,
+                    anyNode((local, call, path) -> local.lookUp(call, path.getFirst(), path.get(1))))
+            .on("GET /jobs/*/stores/*/entries", OPERATE, (self, call, _) -> self.scan(call, self.others(call)))
+            .on("GET /jobs/*/stores/*/count", OPERATE, (self, call, _) -> self.scan(call, self.others(call))));
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
     /** Longer than the timeout of a store query. */
@@ -48,30 +75,49 @@ final class ClusterJobsResource implements HttpResource {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException, InterruptedException {
-        Optional<OtherNodes> others = OtherNodes.isAsked(call) ? Optional.empty() : nodes.get();
-        if (StoreScans.isScan(call)) {
-            return scan(call, others);
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private Optional<OtherNodes> others(HttpCall call) {
+        return OtherNodes.isAsked(call) ? Optional.empty() : nodes.get();
+    }
+
+    private static Handler<ClusterJobsResource> merged(Handler<JobsResource> handler) {
+        return (self, call, path) -> {
+            Optional<OtherNodes> others = self.others(call);
+            HttpAnswer response = self.handleLocally(handler, call, path);
+            return others.isEmpty() ? response : mergeStatus(response, others.get(), call);
+        };
+    }
+
+    /** Every node has the same plan, one node has a given key, and a restart applies to all nodes. */
+    private static Handler<ClusterJobsResource> anyNode(Handler<JobsResource> handler) {
+        return (self, call, path) -> {
+            Optional<OtherNodes> others = self.others(call);
+            HttpAnswer response = self.handleLocally(handler, call, path);
+            return others.isEmpty() || (response.status() < 300 && call.method().equals("GET"))
+                    ? response
+                    : selectResponse(response, forward(others.get(), call, call.method()));
+        };
+    }
+
+    /** Waits until no node runs the job. The caller may reset its offsets next, which needs an empty group. */
+    private HttpAnswer delete(HttpCall call, List<String> path) throws IOException, InterruptedException {
+        HttpAnswer response = local.delete(path.getFirst());
+        Optional<OtherNodes> others = others(call);
+        long deadline = System.nanoTime() + STOP_TIMEOUT_NANOS;
+        while (others.isPresent()
+                && forward(others.get(), call, "GET").values().stream().anyMatch(other -> other.status() == 200)
+                && System.nanoTime() < deadline) {
+            Thread.sleep(POLL_INTERVAL_MS);
         }
-        boolean isCreate = call.method().equals("POST")
-                && (call.path().size() == 1 || call.path().getLast().equals("run"));
-        if (others.isEmpty() || isCreate) {
-            return local.handle(call);
-        }
-        HttpAnswer localResponse = handleLocally(call);
-        boolean isJob = call.path().size() == 2;
-        if (call.method().equals("DELETE") && isJob) {
-            awaitStopped(others.get(), call, localResponse);
-            return localResponse;
-        }
-        if (call.path().size() <= 2) {
-            return call.method().equals("GET") ? mergeStatus(localResponse, others.get(), call) : localResponse;
-        }
-        // Every node has the same plan, one node has a given key, and a restart applies to all nodes.
-        boolean servedLocally = localResponse.status() < 300 && call.method().equals("GET");
-        return servedLocally
-                ? localResponse
-                : selectResponse(localResponse, forward(others.get(), call, call.method()));
+        return response;
     }
 
     /** A node that is asked by another one responds with its own page, which that node merges. */
@@ -109,9 +155,9 @@ final class ClusterJobsResource implements HttpResource {
         return HttpAnswer.json(200, MAPPER.writeValueAsBytes(StoreScans.merge(scan, pages)));
     }
 
-    private HttpAnswer handleLocally(HttpCall call) throws IOException {
+    private HttpAnswer handleLocally(Handler<JobsResource> handler, HttpCall call, List<String> path) throws Exception {
         try {
-            return local.handle(call);
+            return handler.handle(local, call, path);
         } catch (HttpError e) {
             return HttpAnswer.json(
                     e.status(),
@@ -169,16 +215,5 @@ final class ClusterJobsResource implements HttpResource {
         return isList
                 ? HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports))
                 : reports.isEmpty() ? localResponse : HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports.get(0)));
-    }
-
-    /** Waits until no node runs the deleted job. The caller may reset its offsets next, which needs an empty group. */
-    private static void awaitStopped(OtherNodes others, HttpCall call, HttpAnswer localResponse)
-            throws InterruptedException {
-        long deadline = System.nanoTime() + STOP_TIMEOUT_NANOS;
-        while (localResponse.status() < 300
-                && forward(others, call, "GET").values().stream().anyMatch(response -> response.status() == 200)
-                && System.nanoTime() < deadline) {
-            Thread.sleep(POLL_INTERVAL_MS);
-        }
     }
 }

@@ -12,7 +12,6 @@ import io.millrace.streams.flow.StoreScan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,45 +31,31 @@ final class JobsResource {
         this.given = given;
     }
 
-    HttpAnswer handle(HttpCall call) throws IOException {
-        List<String> path = call.path();
-        return switch (path.size()) {
-            case 1 -> switch (call.method()) {
-                case "GET" -> json(200, MAPPER.createArrayNode().addAll(jobs.list().stream().map(JobsResource::describe).toList()));
-                case "POST" -> create(call, null);
-                default -> throw new HttpError(405, call.method() + " /jobs is not supported; use GET or POST");
-            };
-            case 2 -> switch (call.method()) {
-                case "GET" -> json(200, describe(job(path.get(1))));
-                case "DELETE" -> delete(path.get(1));
-                default -> throw new HttpError(405, call.method() + " /jobs/{name} is not supported; use GET or DELETE");
-            };
-            case 3 -> {
-                if (path.get(2).equals("plan") && call.method().equals("GET")) {
-                    yield plan(call, run(path.get(1)), job(path.get(1)).secrets());
-                }
-                if (path.get(2).equals("stores") && call.method().equals("GET")) {
-                    yield json(200, run(path.get(1)).stores().keySet());
-                }
-                if (path.get(2).equals("run") && call.method().equals("POST")) {
-                    yield create(call, path.get(1));
-                }
-                if (!path.get(2).equals("restart") || !call.method().equals("POST")) {
-                    throw new HttpError(404, "unknown route; use POST /jobs/{name}/restart or GET /jobs/{name}/plan");
-                }
-                job(path.get(1));
-                jobs.restart(path.get(1));
-                yield HttpAnswer.empty(204);
-            }
-            case 4 -> {
-                if (!path.get(2).equals("stores") || !call.method().equals("GET")) {
-                    throw new HttpError(404, "unknown route; use GET /jobs/{name}/stores/{store}?key=..");
-                }
-                String key = call.parameter("key").orElseThrow(() -> new HttpError(400, "the query parameter key is missing; add ?key=.."));
-                yield HttpAnswer.json(200, run(path.get(1)).ask(path.get(3), key));
-            }
-            default -> throw new HttpError(404, "unknown route under /jobs/{name}/{..}/{..}");
-        };
+    HttpAnswer list() {
+        return json(200, MAPPER.createArrayNode().addAll(jobs.list().stream().map(JobsResource::describe).toList()));
+    }
+
+    HttpAnswer status(String name) {
+        return json(200, describe(job(name)));
+    }
+
+    HttpAnswer plan(HttpCall call, String name) {
+        return plan(call, run(name), job(name).secrets());
+    }
+
+    HttpAnswer stores(String name) {
+        return json(200, run(name).stores().keySet());
+    }
+
+    HttpAnswer lookUp(HttpCall call, String name, String store) throws IOException {
+        String key = call.parameter("key").orElseThrow(() -> new HttpError(400, "the query parameter key is missing; add ?key=.."));
+        return HttpAnswer.json(200, run(name).ask(store, key));
+    }
+
+    HttpAnswer restart(String name) throws IOException {
+        job(name);
+        jobs.restart(name);
+        return HttpAnswer.empty(204);
     }
 
     /** Scans this node's partitions of the store that the call names. */
@@ -98,7 +83,7 @@ final class JobsResource {
     }
 
     /** @param mainJob the name in {@code POST /jobs/{name}/run}, which needs more rights because it can run any class of a plugin; else null */
-    private HttpAnswer create(HttpCall call, String mainJob) throws IOException {
+    HttpAnswer create(HttpCall call, String mainJob) throws IOException {
         JobSpec spec;
         try {
             spec = JobSpec.read(call.body(), "the request");
@@ -130,7 +115,7 @@ final class JobsResource {
         return json(201, describe(job(spec.name())));
     }
 
-    private HttpAnswer delete(String name) throws IOException {
+    HttpAnswer delete(String name) throws IOException {
         if (job(name).isFromFile()) {
             throw new HttpError(409, "job " + name + " is defined by a file in " + given + "; remove the file and restart the node");
         }

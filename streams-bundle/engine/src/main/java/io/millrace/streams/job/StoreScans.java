@@ -31,15 +31,6 @@ final class StoreScans {
 
     private StoreScans() {}
 
-    /** Returns whether the call is {@code GET /jobs/NAME/stores/STORE/entries} or {@code .../count}. */
-    static boolean isScan(HttpCall call) {
-        List<String> path = call.path();
-        return call.method().equals("GET")
-                && path.size() == 5
-                && path.get(2).equals("stores")
-                && Set.of("entries", "count").contains(path.get(4));
-    }
-
     /** @throws HttpError if a parameter is unknown or invalid */
     static StoreScan parse(HttpCall call) {
         boolean isCount = call.path().get(4).equals("count");

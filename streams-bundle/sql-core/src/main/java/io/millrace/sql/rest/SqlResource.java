@@ -1,10 +1,14 @@
 package io.millrace.sql.rest;
 
+import static io.millrace.api.http.Permission.AUTHENTICATED;
+
 import io.millrace.api.http.DuplexBody;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.Route.Body;
+import io.millrace.api.http.RouteTable;
 import io.millrace.sql.ast.Statement;
 import io.millrace.sql.bind.Parameters;
 import io.millrace.sql.catalog.Caller;
@@ -36,6 +40,9 @@ import java.util.function.Function;
 /** {@code POST /sql}: runs statements as the caller, in a session that lasts for the request. */
 public final class SqlResource implements HttpResource, AutoCloseable {
 
+    private static final RouteTable<SqlResource> ROUTES = RouteTable.of(
+            routes -> routes.on("POST /sql", AUTHENTICATED, Body.JSON, (self, call, _) -> self.execute(call)));
+
     private final Sessions sessions;
     private final SqlLimits limits;
     private final Function<String, String> credentialVersions;
@@ -56,13 +63,16 @@ public final class SqlResource implements HttpResource, AutoCloseable {
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException {
-        if (call.path().size() != 1) {
-            throw new HttpError(404, "there is no such route; use POST /sql");
-        }
-        if (!call.method().equals("POST")) {
-            throw new HttpError(405, call.method() + " is not allowed; use POST /sql");
-        }
+    public RouteTable<?> routes() {
+        return ROUTES;
+    }
+
+    @Override
+    public HttpAnswer handle(HttpCall call) throws Exception {
+        return ROUTES.dispatch(this, call);
+    }
+
+    private HttpAnswer execute(HttpCall call) throws IOException {
         if (!requests.tryAcquire()) {
             throw new HttpError(
                     503,

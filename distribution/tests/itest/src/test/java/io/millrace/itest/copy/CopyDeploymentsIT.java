@@ -18,6 +18,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,6 +114,7 @@ class CopyDeploymentsIT extends CopyFixture {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void aSecuredNodeCopiesWithoutStoringThePassword() throws Exception {
         String config = JSON.writeValueAsString(Map.of(
                 "name",
@@ -131,6 +139,7 @@ class CopyDeploymentsIT extends CopyFixture {
             awaitRows("SELECT v FROM t", "0", "1");
             String path = "/copies/" + source.name();
             assertThat(secured.send("nobody", "GET", path, "").statusCode()).isEqualTo(403);
+            checkThatMonitoringSeesNoRows(secured);
             secured.succeed("POST", path + "/verify", "");
             secured.await(
                     "the verification",
@@ -148,6 +157,24 @@ class CopyDeploymentsIT extends CopyFixture {
             assertThat(JSON.readTree(secured.succeed("DELETE", path, "")).get("warnings"))
                     .isEmpty();
         }
+    }
+
+    private void checkThatMonitoringSeesNoRows(SecuredNode secured) throws Exception {
+        try (Admin admin = secured.admin()) {
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                            new AccessControlEntry(
+                                    "User:nobody", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+        }
+        String connector = "/connectors/" + source.name();
+        secured.await(
+                "the ACL",
+                () -> secured.send("nobody", "GET", connector + "/status", "").statusCode() == 200);
+        assertThat(secured.send("nobody", "GET", connector + "/details", "").body())
+                .contains("403", "DescribeConfigs");
+        assertThat(secured.succeed("GET", connector + "/details", "")).contains("tables");
     }
 
     @Test

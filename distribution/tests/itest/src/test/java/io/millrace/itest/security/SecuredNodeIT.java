@@ -68,6 +68,7 @@ class SecuredNodeIT {
             List<String> responses = canaries.provokeFailures(node, table);
             checkUsersAndTheirHosts(node);
             checkThatAnUnauthorizedProducerIsClosed(node);
+            checkTheLimitsOfBodies(node);
             SoftAssertions softly = new SoftAssertions();
             softly.assertThat(table.violations(responses))
                     .as("responses that the table does not allow")
@@ -77,6 +78,24 @@ class SecuredNodeIT {
                     .isEmpty();
             softly.assertAll();
         }
+    }
+
+    private static void checkTheLimitsOfBodies(SecuredNode node) throws Exception {
+        for (int values : new int[] {2_000, 10_000}) {
+            assertThat(node.send(SecuredNode.ANONYMOUS, "POST", "/session", "[" + "{},".repeat(values) + "{}]")
+                            .statusCode())
+                    .isEqualTo(413);
+        }
+        String body = "{\"records\": [" + "{},".repeat(2_700_000) + "{}]}";
+        for (String target : List.of("/topics/orders", "/connectors", "/console/data/topics")) {
+            assertThat(node.send(SecuredNode.ADMIN, "POST", target, body).body())
+                    .as(target)
+                    .contains("once parsed");
+        }
+        assertThat(node.send(AccessTable.READER, "GET", "/associations/resources/-/orders", "")
+                        .statusCode())
+                .as("serializers carry on only after a 404")
+                .isEqualTo(404);
     }
 
     private static void checkUsersAndTheirHosts(SecuredNode node) throws Exception {
