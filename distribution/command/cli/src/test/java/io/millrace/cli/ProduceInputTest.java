@@ -77,7 +77,7 @@ class ProduceInputTest {
         assertThat(read("Z\u00fcrich\n".getBytes(ISO_8859_1)).getFirst().value())
                 .isEqualTo("Z\u00fcrich".getBytes(ISO_8859_1));
         assertThat(warnings.toString(UTF_8)).contains("line 1 is not UTF-8", "--encoding");
-        assertThat(values(bytes("\ufeffa\r\n"), "--encoding", "binary")).containsExactly("\ufeffa\r");
+        assertThat(values(bytes("a\r\n\ufeffb\rc"), "--encoding", "binary")).containsExactly("a", "\ufeffb\rc");
         assertThat(read(new byte[] {-1, -2, '\r', 0}, "--encoding", "binary"))
                 .singleElement()
                 .extracting(InputRecord::value)

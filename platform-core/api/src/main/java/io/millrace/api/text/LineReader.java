@@ -24,7 +24,7 @@ public final class LineReader {
         TEXT,
         /** LF and CRLF. A lone CR is data, unless the first 64 kB have no LF, as in classic Mac OS files. */
         RECORDS,
-        /** Only LF. Nothing is converted or removed. */
+        /** LF and CRLF. Nothing is converted, and only the first line can have a byte order mark. */
         BINARY
     }
 
@@ -121,13 +121,14 @@ public final class LineReader {
         String end = !has(length) ? "" : buffer[from + length] == '\n' ? "\n" : "\r";
         if (end.equals("\r") && has(length + 1) && buffer[from + length + 1] == '\n') {
             end = "\r\n";
-        } else if (mode == Mode.RECORDS && length > 0 && buffer[from + length - 1] == '\r') {
+        } else if (mode != Mode.TEXT && length > 0 && buffer[from + length - 1] == '\r') {
             end = "\r" + end;
             length--;
         }
         int start = from;
         int stop = from + length;
-        while (mode != Mode.BINARY && Arrays.equals(buffer, start, Math.min(start + 3, stop), MARK, 0, 3)) {
+        while ((mode != Mode.BINARY || (number == 1 && start == from))
+                && Arrays.equals(buffer, start, Math.min(start + 3, stop), MARK, 0, 3)) {
             start += 3;
         }
         Line line = new Line(number, "\ufeff".repeat((start - from) / 3), Arrays.copyOfRange(buffer, start, stop), end);

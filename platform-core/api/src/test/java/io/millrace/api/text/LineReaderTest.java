@@ -30,7 +30,7 @@ class LineReaderTest {
         byte[] input = "\ufeffa\r\n\r\nb\rc\ufeff\n\ufeff\ufefflast".getBytes(UTF_8);
         assertThat(read(input, Mode.TEXT)).containsExactly("a", "", "b", "c\ufeff", "last");
         assertThat(read(input, Mode.RECORDS)).containsExactly("a", "", "b\rc\ufeff", "last");
-        assertThat(read(input, Mode.BINARY)).containsExactly("\ufeffa\r", "\r", "b\rc\ufeff", "\ufeff\ufefflast");
+        assertThat(read(input, Mode.BINARY)).containsExactly("a", "", "b\rc\ufeff", "\ufeff\ufefflast");
         assertThat(read(new byte[0], Mode.TEXT)).isEmpty();
     }
 
