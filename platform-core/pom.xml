@@ -10,6 +10,7 @@
     <module>test-support</module>
     <module>api</module>
     <module>kafka-api</module>
+    <module>table</module>
     <module>kernel</module>
     <module>remote</module>
     <module>schemas</module>

@@ -20,6 +20,8 @@
       <groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Its tests are here, because every bundle that embeds it would otherwise wait for the broker's tests. -->
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-table</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

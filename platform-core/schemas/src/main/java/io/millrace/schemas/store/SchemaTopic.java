@@ -1,24 +1,27 @@
 package io.millrace.schemas.store;
 
-import static io.millrace.schemas.store.KafkaClients.TIMEOUT_MS;
-import static io.millrace.schemas.store.KafkaClients.await;
-
+import io.millrace.api.plugin.PluginScope;
 import io.millrace.schemas.registry.Change;
 import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.RegistryException;
+import io.millrace.table.CompactedTopic;
+import io.millrace.table.ConsumerFactory;
+import io.millrace.table.FencedWriter;
+import io.millrace.table.TableReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -28,46 +31,73 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log in a compacted topic with one partition. All nodes write with the same transactional id, so the broker fences
- * the previous writer (KIP-98). Each transaction repeats the highest id in a second topic, which outlives a deletion of
- * the first. Only the first write creates the topics.
+ * The log in a compacted topic with one partition. Each transaction repeats the highest id in a second topic, which
+ * outlives a deletion of the first. Only the first write creates the topics.
  */
 public final class SchemaTopic implements SchemaLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(SchemaTopic.class);
-    /** Readers wait this long for a writer that died in a transaction. */
-    private static final int TRANSACTION_TIMEOUT_MS = 5_000;
+    private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(5);
+    /** Exceeds the transaction timeout plus the 10 s between a Kafka broker's checks for it. */
+    private static final int TIMEOUT_MS = 20_000;
+    /** An unclean election could lose an id that is in use. */
+    private static final Map<String, String> CONFIG = Map.ofEntries(
+            Map.entry("delete.retention.ms", Long.toString(Duration.ofDays(1).toMillis())),
+            Map.entry("unclean.leader.election.enable", "false"));
 
     private final RecordCodec codec = new RecordCodec();
-    private final KafkaClients clients;
+    private final Map<String, Object> connection = new HashMap<>();
+    private final Admin admin;
     private final CompactedTopic schemas;
     private final CompactedTopic highestIds;
+    private final TableReader schemaReader;
+    private final TableReader highestIdReader;
+    private final FencedWriter writer;
 
-    /** Null unless this node is the writer. Replaced by the writing thread, and closed by any. */
-    private volatile Producer<byte[], byte[]> producer;
-    /** The offset after the current producer's last committed record. */
-    private volatile long writtenOffset;
+    /** Used only by the reading thread. */
+    private Reader reader;
     /** From the second topic. Used only by the writing thread. */
     private int highestId;
 
-    /** @param connection the settings with which a Kafka client reaches the broker */
-    public SchemaTopic(String topic, Map<String, String> connection) {
-        this.clients = new KafkaClients(connection);
-        this.schemas = new CompactedTopic(topic, clients);
-        this.highestIds = new CompactedTopic(topic + "-highest-id", clients);
+    /** @param broker the settings with which a Kafka client reaches the broker */
+    public SchemaTopic(String topic, Map<String, String> broker) {
+        connection.putAll(broker);
+        connection.putAll(Map.of("client.id", "schema-registry", "enable.metrics.push", false, "metric.reporters", ""));
+        connection.putAll(Map.of("default.api.timeout.ms", TIMEOUT_MS, "request.timeout.ms", TIMEOUT_MS / 2));
+        try (var _ = PluginScope.of(Admin.class.getClassLoader())) {
+            admin = Admin.create(connection);
+        }
+        schemas = new CompactedTopic(topic, admin, Duration.ofMillis(TIMEOUT_MS));
+        highestIds = new CompactedTopic(topic + "-highest-id", admin, schemas.timeout());
+        ConsumerFactory consumers = ConsumerFactory.of(connection);
+        writer = new FencedWriter("millrace-schemas-" + topic, TRANSACTION_TIMEOUT, this::producer, consumers);
+        schemaReader = new TableReader(schemas, 1, consumers, records -> reader.apply(decode(codec, records)), () -> {
+            writer.close();
+            codec.forgetUnreadableRecords();
+            reader.reset();
+        });
+        highestIdReader = new TableReader(highestIds, 1, consumers, this::applyHighestIds, () -> highestId = 0);
+    }
+
+    private Producer<byte[], byte[]> producer(Map<String, Object> transactional) {
+        Map<String, Object> settings = new HashMap<>(connection);
+        settings.putAll(Map.of("enable.idempotence", true, "acks", "all", "linger.ms", 0));
+        settings.putAll(Map.of("retry.backoff.ms", 10, "max.block.ms", TIMEOUT_MS));
+        settings.putAll(transactional);
+        try (var _ = PluginScope.of(Admin.class.getClassLoader())) {
+            return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        }
     }
 
     @Override
     public void readToEnd(Reader reader) {
-        Runnable restart = () -> {
-            closeProducer();
-            codec.forgetUnreadableRecords();
-            reader.reset();
-        };
+        this.reader = reader;
         try {
-            if (!schemas.readToEnd(writtenOffset, restart, records -> reader.apply(decode(codec, records)))) {
+            if (schemaReader.checkIdentity()) {
+                schemaReader.readToEnd(writer.endOffset());
+            } else {
                 // The broker may only lag behind, so nothing must be written on the basis of an empty state.
-                closeProducer();
+                writer.close();
             }
         } catch (KafkaException e) {
             throw failure("read", e);
@@ -92,67 +122,64 @@ public final class SchemaTopic implements SchemaLog {
 
     @Override
     public int fenceOtherWriters() {
-        closeProducer();
+        writer.close();
         try {
-            Stream.of(schemas, highestIds).forEach(CompactedTopic::create);
+            // Look first: a user without the CREATE permission may still use existing topics.
+            Stream.of(schemas, highestIds)
+                    .filter(topic -> topic.describe().isEmpty())
+                    .forEach(topic -> topic.create(1, -1, CONFIG));
         } catch (KafkaException e) {
             throw failure("create", e);
         }
         try {
-            if (!checkSettings()) {
-                return 0;
-            }
-            Producer<byte[], byte[]> writer = clients.create(
-                    Map.of(
-                            "transactional.id",
-                            "millrace-schemas-" + schemas.name(),
-                            "transaction.timeout.ms",
-                            TRANSACTION_TIMEOUT_MS,
-                            "enable.idempotence",
-                            true,
-                            "acks",
-                            "all",
-                            "linger.ms",
-                            0,
-                            "retry.backoff.ms",
-                            10,
-                            "max.block.ms",
-                            TIMEOUT_MS),
-                    settings -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
-            producer = writer;
-            writer.initTransactions();
-            commit(writer, List.of(record(schemas, RecordCodec.NOOP)));
-            return readHighestId();
-        } catch (KafkaException | IllegalStateException e) {
-            abandonWrite(e);
-            return 0;
-        }
-    }
-
-    private int readHighestId() {
-        boolean exists = highestIds.readToEnd(0, () -> highestId = 0, records -> {
-            for (Change change : decode(new RecordCodec(), records)) {
-                if (change instanceof Change.PutHighestId(int id)) {
-                    highestId = Math.max(highestId, id);
+            if (checkSettings(schemas) && checkSettings(highestIds)) {
+                writer.fence();
+                if (writer.commit(List.of(record(schemas, RecordCodec.NOOP)), null)
+                        && highestIdReader.checkIdentity()) {
+                    highestIdReader.readToEnd(0);
+                    return highestId;
                 }
             }
-        });
-        if (!exists) {
-            closeProducer();
+            writer.close();
+        } catch (KafkaException | IllegalStateException e) {
+            abandonWrite(e);
         }
-        return highestId;
+        return 0;
     }
 
-    private boolean checkSettings() {
-        return schemas.checkSettings() && highestIds.checkSettings();
+    private void applyHighestIds(ConsumerRecords<byte[], byte[]> records) {
+        for (Change change : decode(new RecordCodec(), records)) {
+            if (change instanceof Change.PutHighestId(int id)) {
+                highestId = Math.max(highestId, id);
+            }
+        }
+    }
+
+    /**
+     * @return false if the topic does not exist
+     * @throws RegistryException if it would not keep its records, or their order
+     */
+    private static boolean checkSettings(CompactedTopic topic) {
+        Optional<TopicDescription> existing = topic.describe();
+        if (existing.isEmpty()) {
+            return false;
+        }
+        String policy = topic.policy();
+        int partitions = existing.get().partitions().size();
+        if (partitions != 1 || !policy.equals(CompactedTopic.COMPACT)) {
+            throw new RegistryException(
+                    ErrorCode.STORE_FAILED,
+                    "topic " + topic.name() + " must have 1 partition and cleanup.policy=compact, but has " + partitions
+                            + " and " + policy + "; correct that, or set schemas.topic to another name");
+        }
+        return true;
     }
 
     @Override
     public boolean append(List<Change> changes) {
         codec.requireReadable();
-        Producer<byte[], byte[]> writer = producer;
         try {
-            if (writer == null || !checkSettings()) {
+            if (!writer.isOpen() || !checkSettings(schemas) || !checkSettings(highestIds)) {
                 return false;
             }
             List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
@@ -161,15 +188,13 @@ public final class SchemaTopic implements SchemaLog {
                     if (change instanceof Change.PutHighestId) {
                         records.add(record(highestIds, entry));
                     }
+                    // The last record gives the writer's end offset, so it must be for this topic.
                     records.add(record(schemas, entry));
                 }
             }
-            commit(writer, records);
-            return true;
+            return writer.commit(records, null);
         } catch (KafkaException | IllegalStateException e) {
             if (cause(e, RecordTooLargeException.class).isPresent()) {
-                // Aborts the open transaction, for which readers would otherwise wait.
-                fenceOtherWriters();
                 throw new RegistryException(
                         ErrorCode.SCHEMA_TOO_LARGE,
                         "the schema does not fit into a record of topic " + schemas.name()
@@ -185,17 +210,10 @@ public final class SchemaTopic implements SchemaLog {
         return new ProducerRecord<>(topic.name(), 0, entry.key(), entry.value());
     }
 
-    /** @param records the last one is for the schema topic */
-    private void commit(Producer<byte[], byte[]> writer, List<ProducerRecord<byte[], byte[]>> records) {
-        writer.beginTransaction();
-        List<Future<RecordMetadata>> sent = records.stream().map(writer::send).toList();
-        writer.commitTransaction();
-        writtenOffset = await(sent.getLast()).offset() + 1;
-    }
-
-    /** Returns if another attempt may succeed. The client reports being fenced with several kinds of exception. */
-    private void abandonWrite(RuntimeException e) {
-        closeProducer();
+    /** Returns if another attempt may succeed. That one reads first, so it may follow an unknown outcome. */
+    private void abandonWrite(RuntimeException failure) {
+        writer.close();
+        Throwable e = failure instanceof FencedWriter.UnknownOutcomeException ? failure.getCause() : failure;
         if (e instanceof TimeoutException
                 || cause(e, AuthorizationException.class).isPresent()) {
             throw failure("write", e);
@@ -203,7 +221,7 @@ public final class SchemaTopic implements SchemaLog {
         LOG.debug("a write to topic {} failed, probably because another node is writing", schemas.name(), e);
     }
 
-    private RegistryException failure(String action, RuntimeException e) {
+    private RegistryException failure(String action, Throwable e) {
         String topics = action.equals("read") ? schemas.name() : schemas.name() + " or " + highestIds.name();
         String reason = cause(e, AuthorizationException.class).orElse(e).getMessage();
         return new RegistryException(
@@ -218,20 +236,11 @@ public final class SchemaTopic implements SchemaLog {
                 .findFirst();
     }
 
-    private void closeProducer() {
-        Producer<byte[], byte[]> writer = producer;
-        producer = null;
-        writtenOffset = 0;
-        if (writer != null) {
-            writer.close(Duration.ZERO);
-        }
-    }
-
     @Override
     public void close() {
-        clients.close();
-        closeProducer();
-        schemas.close();
-        highestIds.close();
+        admin.close(Duration.ZERO);
+        writer.close();
+        schemaReader.close();
+        highestIdReader.close();
     }
 }
