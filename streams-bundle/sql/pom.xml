@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-table</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-database</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-streams</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-sql-core</artifactId><version>${project.version}</version></dependency>

@@ -1,6 +1,7 @@
 package io.millrace.remote;
 
 import io.millrace.api.health.HealthCheck;
+import io.millrace.table.CompactedTopic;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -10,22 +11,18 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +36,7 @@ final class StateTopics implements HealthCheck {
     static final String FILE = "state-topics.properties";
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTopics.class);
-    private static final int REQUEST_TIMEOUT_SECONDS = 10;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
@@ -60,7 +57,7 @@ final class StateTopics implements HealthCheck {
     Optional<String> startupProblem() throws InterruptedException {
         try {
             return Files.exists(file) ? check().stream().findFirst() : Optional.empty();
-        } catch (ExecutionException | TimeoutException | IOException e) {
+        } catch (KafkaException | IOException e) {
             return Optional.of("cannot check the topics " + names + " against " + file + ": " + e);
         }
     }
@@ -74,7 +71,7 @@ final class StateTopics implements HealthCheck {
             List<Finding> before = findings;
             try {
                 check();
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (KafkaException e) {
                 LOG.debug("cannot describe the topics {}; the group's health check reports the cause", names, e);
             } catch (IOException e) {
                 findings = List.of(finding(FILE, "cannot read or write " + file + ": " + e));
@@ -84,7 +81,7 @@ final class StateTopics implements HealthCheck {
     }
 
     /** @return a message for each lost topic */
-    private List<String> check() throws InterruptedException, ExecutionException, TimeoutException, IOException {
+    private List<String> check() throws InterruptedException, IOException {
         Properties knownIds = read();
         List<String> losses = new ArrayList<>();
         List<Finding> found = new ArrayList<>();
@@ -112,35 +109,20 @@ final class StateTopics implements HealthCheck {
     }
 
     /** @return null if the name is invalid or access is denied; the topic's users report these errors */
-    private StateTopic describe(String name) throws InterruptedException, ExecutionException, TimeoutException {
+    private StateTopic describe(String name) throws InterruptedException {
+        CompactedTopic topic = new CompactedTopic(name, admin, REQUEST_TIMEOUT);
         try {
-            Uuid id = get(admin.describeTopics(List.of(name)).topicNameValues().get(name))
-                    .topicId();
-            return new StateTopic(
-                    name, id == null || id.equals(Uuid.ZERO_UUID) ? StateTopic.NO_ID : id.toString(), policy(name));
-        } catch (ExecutionException e) {
-            return switch (e.getCause()) {
-                case UnknownTopicOrPartitionException _ -> StateTopic.missing(name);
-                case AuthorizationException _, InvalidTopicException _ -> null;
-                default -> throw e;
-            };
-        }
-    }
-
-    private String policy(String name) throws InterruptedException, ExecutionException, TimeoutException {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        try {
-            ConfigEntry policy = get(admin.describeConfigs(List.of(resource))
-                            .values()
-                            .get(resource))
-                    .get("cleanup.policy");
-            return policy == null ? StateTopic.COMPACT : policy.value();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof UnsupportedVersionException) {
-                // Kafka Connect also assumes compaction in this case.
-                return StateTopic.COMPACT;
-            }
-            throw e;
+            return topic.describe()
+                    .map(found -> Objects.requireNonNullElse(found.topicId(), Uuid.ZERO_UUID))
+                    .map(id -> id.equals(Uuid.ZERO_UUID) ? StateTopic.NO_ID : id.toString())
+                    .map(id -> new StateTopic(name, id, topic.presumedPolicy()))
+                    .orElse(StateTopic.missing(name));
+        } catch (UnknownTopicOrPartitionException _) {
+            return StateTopic.missing(name);
+        } catch (AuthorizationException | InvalidTopicException _) {
+            return null;
+        } catch (InterruptException _) {
+            throw new InterruptedException();
         }
     }
 
@@ -169,10 +151,6 @@ final class StateTopics implements HealthCheck {
 
     private static Finding finding(String name, String problem) {
         return new Finding("state topic", name, State.DEGRADED, problem);
-    }
-
-    private static <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
-        return future.get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.connect.store;
 
 import io.millrace.connect.client.KafkaClients;
+import io.millrace.connect.store.InternalTopicReader.Until;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,7 +62,7 @@ public final class ConnectorConfigs implements AutoCloseable {
     private final Map<String, Integer> previousTaskCounts = new HashMap<>();
     private final Map<String, Long> fencedVersions = new HashMap<>();
     private final InternalTopic topic;
-    private final TopicLog log;
+    private final InternalTopicReader log;
     private final Producer<byte[], byte[]> producer;
     private final int node;
     private final BooleanSupplier onDuty;
@@ -74,14 +75,7 @@ public final class ConnectorConfigs implements AutoCloseable {
         this.node = node;
         this.onDuty = onDuty;
         this.topic = topic;
-        this.log = new TopicLog(clients, admin, topic, this::apply);
-        try {
-            log.readToEnd();
-            log.check();
-        } catch (RuntimeException e) {
-            log.close();
-            throw e;
-        }
+        this.log = new InternalTopicReader(clients, admin, topic, this::apply).load(Until.END);
         this.producer = clients.producer("connect-writes-" + topic.name(), Map.of("linger.ms", 0));
     }
 
@@ -239,7 +233,7 @@ public final class ConnectorConfigs implements AutoCloseable {
 
     /** Returns when the topic can be read to its end. */
     public void look() throws InterruptedException {
-        log.readToEnd();
+        log.read(Until.END);
     }
 
     /** Takes what others have written since; returns after a moment if that is nothing. @return whether there was something */
@@ -271,7 +265,7 @@ public final class ConnectorConfigs implements AutoCloseable {
                 throw new ConnectException(each.getKey() + " cannot be stored in " + topic + ": " + e, e);
             }
         }
-        log.readToEnd();
+        log.read(Until.END);
     }
 
     private synchronized boolean apply(ConsumerRecord<byte[], byte[]> stored) {

@@ -3,6 +3,7 @@ package io.millrace.connect.store;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.connect.client.KafkaClients;
+import io.millrace.connect.store.InternalTopicReader.Until;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ public final class SourceOffsets implements AutoCloseable {
 
     private final OffsetTable table = new OffsetTable();
     private final LocalLogs logs;
-    private final TopicLog log;
+    private final InternalTopicReader log;
     private final ReentrantLock reading = new ReentrantLock();
     /** By partition, guarded by the lock; it goes on from reading to reading as long as the same transaction may be open. */
     private final Map<Integer, UnstableTail> tails = new HashMap<>();
@@ -43,21 +44,15 @@ public final class SourceOffsets implements AutoCloseable {
     public SourceOffsets(KafkaClients clients, Admin admin, LocalLogs logs, InternalTopic topic) throws InterruptedException {
         this.logs = logs;
         this.topic = topic;
-        this.log = new TopicLog(clients, admin, topic, this::apply);
+        this.log = new InternalTopicReader(clients, admin, topic, this::apply);
         if (topic.isExternal()) {
-            try {
-                log.readCommitted();
-                log.check();
-            } catch (RuntimeException e) {
-                log.close();
-                throw e;
-            }
+            log.load(Until.OPEN_TRANSACTION);
         }
     }
 
     /** All committed offsets of a connector; reads what has come to the topic first. */
     public Map<Map<String, Object>, Map<String, Object>> of(String connector) throws InterruptedException {
-        Map<Integer, Long> stable = log.readCommitted();
+        Map<Integer, Long> stable = log.read(Until.OPEN_TRANSACTION);
         reading.lockInterruptibly();
         try {
             stable.forEach(this::readBehind);

@@ -39,7 +39,7 @@ public final class StatusTopic implements AutoCloseable {
     private final Thread writer = Thread.ofVirtual().name("connect-writes-status").unstarted(this::write);
     private final InternalTopic topic;
     /** Null as long as nobody else writes. */
-    private volatile TopicLog others;
+    private volatile InternalTopicReader others;
     /** What was last said of tasks, by key; of those that others run, too. */
     private final Map<String, Told> told = new ConcurrentHashMap<>();
     /** Guarded by this object's lock; a null value is a deletion. */
@@ -62,7 +62,7 @@ public final class StatusTopic implements AutoCloseable {
         this.admin = admin;
         this.workerId = workerId;
         this.onDuty = onDuty;
-        TopicLog log = read();
+        InternalTopicReader log = read();
         if (hasOtherNodes) {
             follow(log);
         } else {
@@ -71,16 +71,9 @@ public final class StatusTopic implements AutoCloseable {
         writer.start();
     }
 
-    private TopicLog read() throws InterruptedException {
-        TopicLog log = new TopicLog(clients, admin, topic, record -> record.key() != null && read(new String(record.key(), StandardCharsets.UTF_8), record.value()));
-        try {
-            log.readToEnd();
-            log.check();
-            return log;
-        } catch (InterruptedException | RuntimeException e) {
-            log.close();
-            throw e;
-        }
+    private InternalTopicReader read() throws InterruptedException {
+        return new InternalTopicReader(clients, admin, topic, record -> record.key() != null && read(new String(record.key(), StandardCharsets.UTF_8), record.value()))
+                .load(InternalTopicReader.Until.END);
     }
 
     /** Reads what other nodes write from now on. For one thread; further calls do nothing. */
@@ -90,7 +83,7 @@ public final class StatusTopic implements AutoCloseable {
         }
     }
 
-    private void follow(TopicLog log) {
+    private void follow(InternalTopicReader log) {
         others = log;
         Thread.ofPlatform().daemon().name("connect-reads-status").start(this::follow);
     }

@@ -15,11 +15,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -298,13 +297,13 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         try {
             values = SharedValues.open(cluster, admin, this::notifyListeners);
             notifyListeners();
-        } catch (ExecutionException | TimeoutException | RuntimeException e) {
-            Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+        } catch (InterruptException _) {
+            throw new InterruptedException();
+        } catch (RuntimeException e) {
             LOG.warn(
                     "group {}: cannot share plugins and jobs with the other nodes, will retry: {}",
                     cluster.group(),
-                    AccessErrors.describe(
-                            cause, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
+                    AccessErrors.describe(e, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
             TimeUnit.SECONDS.sleep(5);
         }
     }

@@ -1,30 +1,23 @@
 package io.millrace.remote.group;
 
 import io.millrace.remote.settings.ClusterSettings;
+import io.millrace.table.CompactedTopic;
+import io.millrace.table.ConsumerFactory;
+import io.millrace.table.TableReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,34 +26,24 @@ import org.slf4j.LoggerFactory;
 final class SharedValues implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedValues.class);
-    private static final int TIMEOUT_SECONDS = 30;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final String topic;
-    private final TopicPartition partition;
-    private final Runnable onChange;
+    private final CompactedTopic topic;
+    private final TableReader reader;
     private final Producer<byte[], byte[]> producer;
-    private final Consumer<byte[], byte[]> consumer;
-    private final Thread reader;
+    /** Guarded by this object's lock. */
     private final Map<String, Map<String, byte[]>> values = new HashMap<>();
-    /** Guarded by this object's lock, like the values. */
-    private long position;
+    /** Set by whichever thread has read records. */
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
 
-    private volatile boolean closed;
-    /** Accessed only by the reader thread. */
-    private boolean readFailing;
-
-    private SharedValues(String topic, ClusterSettings cluster, Runnable onChange) {
-        this.topic = topic;
-        this.partition = new TopicPartition(topic, 0);
-        this.onChange = onChange;
+    private SharedValues(ClusterSettings cluster, Admin admin) {
         Map<String, Object> producerConfig = cluster.client("millrace-nodes-writer");
         producerConfig.put("linger.ms", 0);
         this.producer = new KafkaProducer<>(producerConfig, new ByteArraySerializer(), new ByteArraySerializer());
-        Map<String, Object> consumerConfig = cluster.client("millrace-nodes-reader");
-        consumerConfig.put("enable.auto.commit", false);
-        this.consumer = new KafkaConsumer<>(consumerConfig, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        this.reader = Thread.ofPlatform().daemon().name("millrace-nodes").unstarted(this::read);
+        this.topic = new CompactedTopic(topic(cluster.group()), admin, TIMEOUT);
+        ConsumerFactory consumers = ConsumerFactory.of(cluster.client("millrace-nodes-reader"));
+        // The values of a deleted topic stay until they are replaced, so that no plugin is removed.
+        this.reader = new TableReader(topic, 1, consumers, records -> records.forEach(this::apply), () -> {});
     }
 
     static String topic(String group) {
@@ -68,45 +51,33 @@ final class SharedValues implements AutoCloseable {
     }
 
     /** Creates the topic if necessary and blocks until it has been read to the end. */
-    static SharedValues open(ClusterSettings cluster, Admin admin, Runnable onChange)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        String topic = topic(cluster.group());
+    static SharedValues open(ClusterSettings cluster, Admin admin, Runnable onChange) {
+        SharedValues store = new SharedValues(cluster, admin);
         try {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) -1).configs(Map.of("cleanup.policy", "compact"))))
-                    .all()
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof TopicExistsException)) {
-                throw e;
-            }
+            store.topic.create(1, -1, Map.of());
+            store.readToEnd(0);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
         }
-        SharedValues store = new SharedValues(topic, cluster, onChange);
-        long end = admin.listOffsets(Map.of(store.partition, OffsetSpec.latest()), new ListOffsetsOptions())
-                .partitionResult(store.partition)
-                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .offset();
-        store.reader.start();
-        store.await(end);
+        Thread.ofPlatform().daemon().name("millrace-nodes").start(() -> store.follow(onChange));
         return store;
     }
 
-    private void read() {
+    private void readToEnd(long minimumOffset) {
+        reader.checkIdentity();
+        reader.readToEnd(minimumOffset);
+    }
+
+    private void follow(Runnable onChange) {
         try {
-            consumer.assign(List.of(partition));
-            consumer.seekToBeginning(List.of(partition));
-            while (!closed) {
-                try {
-                    pollOnce();
-                    readFailing = false;
-                } catch (ApiException e) {
-                    if (!readFailing) {
-                        LOG.error(
-                                "cannot read topic {}, so this node misses changes made on other nodes; will retry: {}",
-                                topic,
-                                AccessErrors.describe(e, "READ on topic " + topic));
-                    }
-                    readFailing = true;
-                    Thread.sleep(POLL_INTERVAL);
+            while (true) {
+                reader.follow(e -> LOG.error(
+                        "cannot read topic {}, so this node misses changes made on other nodes; will retry: {}",
+                        topic.name(),
+                        AccessErrors.describe(e, "READ on topic " + topic.name())));
+                if (hasChanged.getAndSet(false)) {
+                    onChange.run();
                 }
             }
         } catch (WakeupException | InterruptedException e) {
@@ -114,27 +85,14 @@ final class SharedValues implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error(
                     "stopped reading topic {}; this node misses changes made on other nodes until it is restarted: {}",
-                    topic,
+                    topic.name(),
                     e.toString());
-        } finally {
-            consumer.close(org.apache.kafka.clients.consumer.CloseOptions.timeout(Duration.ofSeconds(1)));
         }
     }
 
-    private void pollOnce() {
-        var records = consumer.poll(POLL_INTERVAL);
-        synchronized (this) {
-            records.forEach(this::apply);
-            position = consumer.position(partition);
-            notifyAll();
-        }
-        if (!records.isEmpty()) {
-            onChange.run();
-        }
-    }
-
-    private void apply(ConsumerRecord<byte[], byte[]> record) {
-        String key = new String(record.key(), StandardCharsets.UTF_8);
+    private synchronized void apply(ConsumerRecord<byte[], byte[]> record) {
+        hasChanged.set(true);
+        String key = record.key() == null ? "" : new String(record.key(), StandardCharsets.UTF_8);
         int slash = key.indexOf('/');
         if (slash > 0) {
             Map<String, byte[]> kind = values.computeIfAbsent(key.substring(0, slash), _ -> new TreeMap<>());
@@ -146,48 +104,27 @@ final class SharedValues implements AutoCloseable {
         }
     }
 
-    private synchronized void await(long offset) throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        while (position < offset) {
-            long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            if (remainingMs <= 0) {
-                throw new TimeoutException(
-                        "topic " + topic + " was not read to offset " + offset + " within " + TIMEOUT_SECONDS + " s");
-            }
-            wait(remainingMs);
-        }
-    }
-
     synchronized Map<String, byte[]> of(String kind) {
         return new TreeMap<>(values.getOrDefault(kind, Map.of()));
     }
 
     /** Returns when the value is stored and visible on this node. */
     void put(String kind, String name, byte[] value) {
+        byte[] key = (kind + "/" + name).getBytes(StandardCharsets.UTF_8);
         try {
-            long offset = producer.send(
-                            new ProducerRecord<>(topic, 0, (kind + "/" + name).getBytes(StandardCharsets.UTF_8), value))
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .offset();
-            await(offset + 1);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            RecordMetadata stored = topic.await(producer.send(new ProducerRecord<>(topic.name(), 0, key, value)));
+            readToEnd(stored.offset() + 1);
+        } catch (KafkaException e) {
             throw new IllegalStateException(
-                    "interrupted while publishing " + kind + " " + name + " to the other nodes", e);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(
-                    "cannot publish " + kind + " " + name + " to the other nodes through topic " + topic + ": "
-                            + (e.getCause() == null
-                                    ? e.getMessage()
-                                    : e.getCause().getMessage()),
+                    "cannot publish " + kind + " " + name + " to the other nodes through topic " + topic.name() + ": "
+                            + e.getMessage(),
                     e);
         }
     }
 
     @Override
     public void close() {
-        closed = true;
-        consumer.wakeup();
+        reader.close();
         producer.close(Duration.ofSeconds(1));
     }
 }

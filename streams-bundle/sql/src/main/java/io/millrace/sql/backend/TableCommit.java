@@ -5,7 +5,7 @@ import io.millrace.sql.catalog.Execution;
 import io.millrace.sql.epoch.EpochRecord;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.FencedWriter;
+import io.millrace.sql.platform.SerialWriter;
 import io.millrace.sql.type.SqlException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -31,10 +31,10 @@ record TableCommit(Resources resources, List<TableWriter> tables, Execution exec
      *
      * @param records decides what to write to the table with an index, given its current keys; it may be called again
      */
-    long run(IntFunction<List<FencedWriter.Write>> records) {
-        List<List<FencedWriter.Write>> writes = new ArrayList<>();
+    long run(IntFunction<List<SerialWriter.Write>> records) {
+        List<List<SerialWriter.Write>> writes = new ArrayList<>();
         long[] ends = new long[tables.size()];
-        FencedWriter.write(
+        SerialWriter.write(
                 Exprs.map(tables, TableWriter::fence),
                 execution.cancellation(),
                 execution.lockTimeoutMillis(),
@@ -52,7 +52,7 @@ record TableCommit(Resources resources, List<TableWriter> tables, Execution exec
         tables.forEach(this::endEpoch);
         return writes.stream()
                 .flatMap(List::stream)
-                .mapToLong(FencedWriter.Write::bytes)
+                .mapToLong(SerialWriter.Write::bytes)
                 .sum();
     }
 

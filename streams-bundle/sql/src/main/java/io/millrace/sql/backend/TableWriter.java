@@ -10,9 +10,9 @@ import io.millrace.sql.format.RowEncoder;
 import io.millrace.sql.format.RowFormat;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.FencedWriter;
 import io.millrace.sql.platform.Locks;
 import io.millrace.sql.platform.PartitionReader;
+import io.millrace.sql.platform.SerialWriter;
 import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.Key;
 import io.millrace.sql.state.SortBytes;
@@ -44,7 +44,7 @@ final class TableWriter implements AutoCloseable {
     private final String id;
     private final Relation table;
     private final RowFormat format;
-    private final FencedWriter writer;
+    private final SerialWriter writer;
     /** Guards the fields below. */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -65,7 +65,7 @@ final class TableWriter implements AutoCloseable {
         this.format = new RowFormat(
                 member.format().topic(), table.columns(), key, member.format().isAppendOnly(), false, false);
         this.encoder = new RowEncoder(format);
-        this.writer = new FencedWriter(resources.node, format.topic());
+        this.writer = new SerialWriter(resources.node, format.topic());
     }
 
     String id() {
@@ -86,7 +86,7 @@ final class TableWriter implements AutoCloseable {
                 .orElse(table.name());
     }
 
-    FencedWriter fence() {
+    SerialWriter fence() {
         return writer;
     }
 
@@ -140,9 +140,9 @@ final class TableWriter implements AutoCloseable {
     }
 
     /** @param missing the error for a removed row that a table without a primary key lacks */
-    List<FencedWriter.Write> records(List<Object[]> removed, List<Object[]> added, Supplier<SqlException> missing) {
+    List<SerialWriter.Write> records(List<Object[]> removed, List<Object[]> added, Supplier<SqlException> missing) {
         if (!format.isKeyed()) {
-            return Exprs.map(added, row -> new FencedWriter.Write(null, value(row)));
+            return Exprs.map(added, row -> new SerialWriter.Write(null, value(row)));
         }
         // A null value is a deletion. All removals come first, so that keys may be exchanged.
         Map<Bytes, byte[]> changes = new LinkedHashMap<>();
@@ -162,7 +162,7 @@ final class TableWriter implements AutoCloseable {
             changes.put(key, value);
         }
         return changes.entrySet().stream()
-                .map(change -> new FencedWriter.Write(change.getKey().value(), change.getValue()))
+                .map(change -> new SerialWriter.Write(change.getKey().value(), change.getValue()))
                 .toList();
     }
 

@@ -6,8 +6,8 @@ import io.millrace.sql.catalog.Memory;
 import io.millrace.sql.index.PendingRows;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.FencedWriter;
 import io.millrace.sql.platform.Permissions;
+import io.millrace.sql.platform.SerialWriter;
 import io.millrace.sql.state.Key;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
@@ -138,7 +138,7 @@ final class TransactionBlock implements AutoCloseable {
                 .run(i -> records(changed.get(i)));
     }
 
-    private List<FencedWriter.Write> records(Table table) {
+    private List<SerialWriter.Write> records(Table table) {
         Set<Key> seen = new HashSet<>();
         for (Step step : steps) {
             if (step.table == table && step.key != null && seen.add(step.key) && step.weight < 0) {

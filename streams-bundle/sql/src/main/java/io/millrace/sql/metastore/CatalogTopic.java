@@ -6,9 +6,9 @@ import io.millrace.sql.catalog.Cancellation;
 import io.millrace.sql.dataflow.StoredJson;
 import io.millrace.sql.format.RecordField;
 import io.millrace.sql.plan.Exprs;
-import io.millrace.sql.platform.FencedWriter;
 import io.millrace.sql.platform.Node;
 import io.millrace.sql.platform.PartitionReader;
+import io.millrace.sql.platform.SerialWriter;
 import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.RelationName;
@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.record.internal.Record;
 
 /** The catalog in a compacted topic, which the first statement that creates an object creates. Thread-safe. */
 public final class CatalogTopic implements AutoCloseable {
@@ -50,12 +49,12 @@ public final class CatalogTopic implements AutoCloseable {
     }
 
     private final Topics topics;
-    private final FencedWriter writer;
+    private final SerialWriter writer;
     private volatile Snapshot snapshot = new Snapshot("", 0, Catalog.EMPTY, Map.of());
 
     public CatalogTopic(Node node) {
         this.topics = new Topics(node);
-        this.writer = new FencedWriter(node, NAME);
+        this.writer = new SerialWriter(node, NAME);
     }
 
     /** Lets the steps of a short query share one read, which may be a request to another node. */
@@ -89,10 +88,9 @@ public final class CatalogTopic implements AutoCloseable {
         }
         // From the start, because compaction may have removed tombstones since the last read.
         Map<Bytes, byte[]> latest = new HashMap<>();
-        Cancellation never = new Cancellation();
-        for (Record record = reader.next(end, never); record != null; record = reader.next(end, never)) {
-            latest.put(new Bytes(RecordField.bytes(record.key())), RecordField.bytes(record.value()));
-        }
+        reader.forEach(
+                end,
+                record -> latest.put(new Bytes(RecordField.bytes(record.key())), RecordField.bytes(record.value())));
         Map<Bytes, CatalogEntry> parsed = new HashMap<>();
         latest.values().stream()
                 .filter(Objects::nonNull)
@@ -124,14 +122,14 @@ public final class CatalogTopic implements AutoCloseable {
         writer.write(new Cancellation(), () -> Exprs.map(decision.apply(readLatest()), CatalogTopic::encode));
     }
 
-    private static FencedWriter.Write encode(Change change) {
+    private static SerialWriter.Write encode(Change change) {
         byte[] value =
                 change.entry == null ? null : StoredJson.write(change.entry).getBytes(UTF_8);
         if (value != null && value.length > MAX_ENTRY_BYTES) {
             throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("the definition of " + change.entry.describe() + " exceeds "
                     + MAX_ENTRY_BYTES + " bytes; use fewer tables or a smaller query");
         }
-        return new FencedWriter.Write(
+        return new SerialWriter.Write(
                 StoredJson.write(List.of(change.name.schema(), change.name.name()))
                         .getBytes(UTF_8),
                 value);
