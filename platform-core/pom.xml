@@ -11,6 +11,7 @@
     <module>api</module>
     <module>kafka-api</module>
     <module>table</module>
+    <module>admin</module>
     <module>kernel</module>
     <module>remote</module>
     <module>schemas</module>

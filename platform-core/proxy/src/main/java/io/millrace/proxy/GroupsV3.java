@@ -1,20 +1,23 @@
 package io.millrace.proxy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.Failures;
+import io.millrace.admin.GroupAdmin;
+import io.millrace.admin.GroupAdmin.Progress;
+import io.millrace.admin.GroupView;
+import io.millrace.admin.GroupView.Member;
+import io.millrace.admin.Offsets;
 import io.millrace.api.http.HttpCall;
 import io.millrace.caller.Json;
 import io.millrace.caller.KafkaClients;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -26,6 +29,7 @@ final class GroupsV3 {
 
     private static final String GROUPS = "/v3/clusters/*/consumer-groups";
     private static final String GROUP = GROUPS + "/*";
+    private static final Member NOBODY = new Member("", null, "", "", Set.of());
 
     private final KafkaClients clients;
     private final ClusterV3 cluster;
@@ -140,29 +144,21 @@ final class GroupsV3 {
 
     private List<Lag> lags(ConsumerGroupDescription group) throws InterruptedException {
         Admin admin = clients.admin();
-        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(KafkaClients.await(
-                admin.listConsumerGroupOffsets(group.groupId()).partitionsToOffsetAndMetadata()));
-        committed.values().removeIf(offset -> offset == null);
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        committed.keySet().forEach(partition -> request.put(partition, OffsetSpec.latest()));
-        var ends = admin.listOffsets(request);
-        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-        group.members()
-                .forEach(member ->
-                        member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+        Map<TopicPartition, Progress> progress =
+                new GroupAdmin(admin, Failures.THROW).progress(group.groupId(), group.type());
+        Map<TopicPartition, Long> ends = Offsets.of(admin, Failures.THROW).end(progress.keySet());
+        Map<TopicPartition, List<Member>> owners = GroupView.of(group).owners();
         List<Lag> lags = new ArrayList<>();
-        for (TopicPartition partition : committed.keySet().stream()
-                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
-                .toList()) {
-            MemberDescription owner = owners.get(partition);
+        progress.forEach((partition, committed) -> {
+            Member owner = owners.getOrDefault(partition, List.of(NOBODY)).getLast();
             lags.add(new Lag(
                     partition,
-                    committed.get(partition).offset(),
-                    KafkaClients.await(ends.partitionResult(partition)).offset(),
-                    owner == null ? "" : owner.consumerId(),
-                    owner == null ? null : owner.groupInstanceId().orElse(null),
-                    owner == null ? "" : owner.clientId()));
-        }
+                    committed.offset(),
+                    ends.get(partition),
+                    owner.id(),
+                    owner.instanceId(),
+                    owner.clientId()));
+        });
         return lags;
     }
 

@@ -3,9 +3,9 @@ package io.millrace.proxy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.TopicAdmin;
 import io.millrace.caller.Json;
 import io.millrace.caller.KafkaClients;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -13,7 +13,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** The v2 routes for topics and brokers. */
 final class TopicsV2 {
@@ -83,19 +82,14 @@ final class TopicsV2 {
     }
 
     private TopicDescription describe(String topic) throws InterruptedException {
-        return KafkaClients.await(
-                clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic));
+        return new TopicAdmin(clients.admin()).describe(topic);
     }
 
     private ObjectNode topic(String name) throws InterruptedException {
         ObjectNode response = Json.object().put("name", name);
         TopicDescription topic = describe(name);
         ObjectNode configs = response.putObject("configs");
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        for (ConfigEntry entry : KafkaClients.await(
-                        clients.admin().describeConfigs(List.of(resource)).all())
-                .get(resource)
-                .entries()) {
+        for (ConfigEntry entry : new TopicAdmin(clients.admin()).config(name).entries()) {
             configs.put(entry.name(), entry.value());
         }
         response.set("partitions", partitions(topic));

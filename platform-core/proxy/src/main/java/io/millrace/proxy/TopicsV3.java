@@ -1,6 +1,7 @@
 package io.millrace.proxy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.TopicAdmin;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.caller.Json;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -115,9 +115,7 @@ final class TopicsV3 {
 
     private Config configs(List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, path.get(1));
-        return KafkaClients.await(
-                clients.admin().describeConfigs(List.of(resource)).values().get(resource));
+        return new TopicAdmin(clients.admin()).config(path.get(1));
     }
 
     private ObjectNode config(HttpCall call, String topic, ConfigEntry entry) {

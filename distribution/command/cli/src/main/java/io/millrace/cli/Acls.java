@@ -1,8 +1,8 @@
 package io.millrace.cli;
 
+import io.millrace.admin.AclNames;
 import io.millrace.cli.acl.AclChange;
 import io.millrace.cli.acl.AclFormatter;
-import io.millrace.cli.acl.AclNames;
 import io.millrace.cli.acl.AclResources;
 import java.io.IOException;
 import java.util.Collection;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -192,6 +193,8 @@ final class Consume implements Callable<Integer> {
                 reader.seek(position);
             }
             reader.read(follow);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
         }
         return 0;
     }

@@ -2,7 +2,12 @@ package io.millrace.cli;
 
 import static io.millrace.cli.Topics.row;
 
-import io.millrace.cli.GroupAdmin.Progress;
+import io.millrace.admin.Failures;
+import io.millrace.admin.GroupAdmin;
+import io.millrace.admin.GroupAdmin.Progress;
+import io.millrace.admin.GroupView;
+import io.millrace.admin.Offsets;
+import io.millrace.admin.TopicAdmin;
 import io.millrace.cli.record.Position;
 import java.io.IOException;
 import java.time.Clock;
@@ -10,12 +15,10 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -37,9 +40,6 @@ import picocli.CommandLine.Parameters;
         description = "List, describe, configure or delete groups, or reset their offsets.")
 final class Groups implements Runnable {
 
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
-
     private static final String PARAMETER_ALTERNATIVE = "Alternative to the positional parameter.";
 
     @CommandLine.Spec
@@ -55,8 +55,8 @@ final class Groups implements Runnable {
             mixinStandardHelpOptions = true,
             description = "List groups. LAG is the total over all partitions of the group.")
     int list(@Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
-        try (Admin admin = target.admin()) {
-            GroupAdmin groups = new GroupAdmin(admin);
+        return target.withAdmin(admin -> {
+            GroupAdmin groups = new GroupAdmin(admin, Failures.THROW);
             Map<String, GroupType> types = groups.list();
             Map<String, Map<TopicPartition, Progress>> progress = groups.progress(types);
             Map<TopicPartition, Long> ends = endOffsets(
@@ -90,7 +90,7 @@ final class Groups implements Runnable {
                         typeName(group)));
             }
             return output.printTable(rows, "name", "state", "members", "lag", "type");
-        }
+        });
     }
 
     private static String typeName(GroupView group) {
@@ -107,12 +107,15 @@ final class Groups implements Runnable {
                 .distinct()
                 .filter(existing::contains)
                 .toList();
-        Collection<TopicPartition> online =
-                KafkaResults.await(admin.describeTopics(topics).allTopicNames()).values().stream()
-                        .flatMap(topic -> Offsets.onlinePartitions(topic).stream())
-                        .filter(partitions::contains)
-                        .toList();
-        return Offsets.of(admin).end(online);
+        List<TopicPartition> online = TopicAdmin.onlinePartitions(
+                KafkaResults.await(admin.describeTopics(topics).allTopicNames()).values());
+        return Offsets.of(admin, Failures.THROW)
+                .end(online.stream().filter(partitions::contains).toList());
+    }
+
+    private static IOException notFound(Admin admin, String name) throws InterruptedException {
+        return KafkaResults.notFound(
+                "group", name, new GroupAdmin(admin, Failures.THROW).list().keySet());
     }
 
     @Command(
@@ -126,14 +129,13 @@ final class Groups implements Runnable {
             @Option(names = "--group", paramLabel = "GROUP", description = PARAMETER_ALTERNATIVE) String option)
             throws IOException, InterruptedException {
         String name = KafkaToolSyntax.name(spec.subcommands().get("describe"), "group", parameter, option);
-        try (Admin admin = target.admin()) {
-            GroupAdmin groups = new GroupAdmin(admin);
+        return target.withAdmin(admin -> {
+            GroupAdmin groups = new GroupAdmin(admin, Failures.THROW);
             GroupView group = groups.find(name).orElse(null);
             if (group == null) {
-                throw groups.notFound(name);
+                throw notFound(admin, name);
             }
-            Map<TopicPartition, Progress> committed = new TreeMap<>(ORDER);
-            committed.putAll(groups.progress(Map.of(name, group.type())).get(name));
+            Map<TopicPartition, Progress> committed = groups.progress(name, group.type());
             Map<TopicPartition, List<GroupView.Member>> owners = group.owners();
             owners.keySet().forEach(partition -> committed.putIfAbsent(partition, null));
             Map<TopicPartition, Long> ends = endOffsets(admin, committed.keySet());
@@ -178,7 +180,7 @@ final class Groups implements Runnable {
                     "lag",
                     "client",
                     "host");
-        }
+        });
     }
 
     private static String joined(List<GroupView.Member> members, Function<GroupView.Member, String> field) {
@@ -214,8 +216,8 @@ final class Groups implements Runnable {
         }
         Position position = to.position(line);
         boolean dryRun = to.isDryRun();
-        try (Admin admin = target.admin()) {
-            GroupAdmin groups = new GroupAdmin(admin);
+        return target.withAdmin(admin -> {
+            GroupAdmin groups = new GroupAdmin(admin, Failures.THROW);
             Optional<GroupView> group = groups.find(name);
             GroupType type = group.map(GroupView::type).orElse(GroupType.CLASSIC);
             int members = group.map(found -> found.members().size()).orElse(0);
@@ -223,18 +225,18 @@ final class Groups implements Runnable {
                 throw new IOException("group " + name + " has " + members
                         + (members == 1 ? " active member; stop it" : " active members; stop them") + " first");
             }
-            Map<TopicPartition, Progress> committed =
-                    groups.progress(Map.of(name, type)).get(name);
+            Map<TopicPartition, Progress> committed = groups.progress(name, type);
             if (topics == null && committed.isEmpty()) {
                 throw groups.list().containsKey(name)
                         ? new IOException(
                                 "group " + name + " has no committed offsets; specify the topics with --topic")
-                        : groups.notFound(name);
+                        : notFound(admin, name);
             }
-            Collection<TopicPartition> partitions = new TreeSet<>(ORDER);
+            Collection<TopicPartition> partitions = new TreeSet<>(Offsets.ORDER);
             partitions.addAll(topics == null ? committed.keySet() : partitions(admin, topics));
-            Map<TopicPartition, Long> offsets = Offsets.of(admin).at(position, partitions);
-            ResetTarget.check(position, offsets, Offsets.of(admin).end(partitions), Instant.now())
+            Offsets lookup = Offsets.of(admin, Failures.THROW);
+            Map<TopicPartition, Long> offsets = position.resolve(lookup, partitions);
+            ResetTarget.check(position, offsets, lookup.end(partitions), Instant.now())
                     .forEach(warning -> System.err.println("warning: " + warning));
             if (!dryRun) {
                 groups.reset(name, type, offsets);
@@ -262,7 +264,7 @@ final class Groups implements Runnable {
                     "partition",
                     "before",
                     "offset");
-        }
+        });
     }
 
     @Command(
@@ -276,17 +278,17 @@ final class Groups implements Runnable {
             @Option(names = "--group", paramLabel = "GROUP", description = PARAMETER_ALTERNATIVE) List<String> options)
             throws IOException, InterruptedException {
         List<String> names = KafkaToolSyntax.names(spec.subcommands().get("delete"), "group", parameters, options);
-        try (Admin admin = target.admin()) {
+        return target.withAdmin(admin -> {
             for (String name : names) {
                 try {
                     KafkaResults.await(admin.deleteConsumerGroups(List.of(name)).all());
                 } catch (IOException e) {
-                    throw KafkaResults.isGroupNotFound(e) ? new GroupAdmin(admin).notFound(name) : e;
+                    throw KafkaResults.isGroupNotFound(e) ? notFound(admin, name) : e;
                 }
                 output.printResult("deleted " + name, row("name", name, "deleted", true));
             }
-        }
-        return 0;
+            return 0;
+        });
     }
 
     static Position position(CommandLine line, String text) {
@@ -302,7 +304,8 @@ final class Groups implements Runnable {
         List<TopicPartition> partitions = new ArrayList<>();
         for (String topic : topics) {
             String[] parts = topic.split(":", 2);
-            Collection<TopicPartition> online = Offsets.onlinePartitions(Topics.describeExisting(admin, parts[0]));
+            Collection<TopicPartition> online =
+                    TopicAdmin.onlinePartitions(List.of(Topics.describeExisting(admin, parts[0])));
             if (parts.length == 1) {
                 partitions.addAll(online);
                 continue;

@@ -58,6 +58,19 @@ final class KafkaTarget {
         return admin(settings());
     }
 
+    interface AdminCommand {
+        int run(Admin admin) throws IOException, InterruptedException;
+    }
+
+    /** Runs a command with a client of its own, and translates the client's failures into errors for the user. */
+    int withAdmin(AdminCommand command) throws IOException, InterruptedException {
+        try (Admin admin = admin()) {
+            return command.run(admin);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
+        }
+    }
+
     static Admin admin(Map<String, Object> settings) throws IOException {
         try {
             return Admin.create(settings);

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.admin.Offsets;
 import io.millrace.cli.record.LastRecords;
 import io.millrace.cli.record.Position;
 import java.io.IOException;
@@ -109,7 +110,7 @@ final class RecordReader implements AutoCloseable {
 
     /** @param position used for partitions without a committed offset */
     void seek(Position position) throws IOException, InterruptedException {
-        Map<TopicPartition, Long> start = new HashMap<>(offsets.at(position, partitions));
+        Map<TopicPartition, Long> start = new HashMap<>(position.resolve(offsets, partitions));
         if (position instanceof Position.Offset number
                 && start.values().stream().allMatch(offset -> offset < number.offset())
                 && !number.isTimestamp(offsets.end(partitions).values())) {
@@ -117,13 +118,9 @@ final class RecordReader implements AutoCloseable {
                     + " is beyond the end of every partition; reading starts at the end");
         }
         if (group != null) {
-            try {
-                consumer.committed(new HashSet<>(partitions))
-                        .forEach((partition, committed) ->
-                                start.compute(partition, (_, first) -> committed == null ? first : committed.offset()));
-            } catch (KafkaException e) {
-                throw KafkaResults.toIOException(e);
-            }
+            consumer.committed(new HashSet<>(partitions))
+                    .forEach((partition, committed) ->
+                            start.compute(partition, (_, first) -> committed == null ? first : committed.offset()));
             // Fails while the group has members, before anything is printed.
             commit(start);
         }

@@ -1,5 +1,8 @@
 package io.millrace.cli;
 
+import io.millrace.admin.Failures;
+import io.millrace.admin.Offsets;
+import io.millrace.admin.TopicAdmin;
 import io.millrace.launcher.Quantity;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -71,17 +73,15 @@ final class Topics implements Runnable {
             throw new CommandLine.ParameterException(
                     command("list"), "--internal and --exclude-internal are mutually exclusive");
         }
-        try (Admin admin = target.admin()) {
+        return target.withAdmin(admin -> {
             Set<String> names =
                     new HashSet<>(KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(internal))
                             .names()));
             names.removeAll(internal ? Set.of() : target.unmarkedInternalTopics());
             Map<String, TopicDescription> topics =
                     new TreeMap<>(KafkaResults.await(admin.describeTopics(names).allTopicNames()));
-            List<TopicPartition> partitions = topics.values().stream()
-                    .flatMap(topic -> Offsets.onlinePartitions(topic).stream())
-                    .toList();
-            Offsets offsets = Offsets.of(admin);
+            List<TopicPartition> partitions = TopicAdmin.onlinePartitions(topics.values());
+            Offsets offsets = Offsets.of(admin, Failures.THROW);
             Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
             Map<String, Long> records = new LinkedHashMap<>();
             offsets.end(partitions)
@@ -99,7 +99,7 @@ final class Topics implements Runnable {
                     records.getOrDefault(name, 0L))));
             return output.printTable(
                     rows, Map.of("replicas", "REPLICATION FACTOR"), "name", "partitions", "replicas", "records");
-        }
+        });
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Create topics.")
@@ -160,10 +160,12 @@ final class Topics implements Runnable {
             @Option(names = "--all-settings", description = "Include settings with default values.") boolean all)
             throws IOException, InterruptedException {
         String name = KafkaToolSyntax.name(command("describe"), "topic", parameter, option);
-        try (Admin admin = target.admin()) {
+        return target.withAdmin(admin -> {
             TopicDescription topic = describeExisting(admin, name);
-            Map<TopicPartition, Long> beginning = Offsets.of(admin).beginning(Offsets.onlinePartitions(topic));
-            Map<TopicPartition, Long> end = Offsets.of(admin).end(Offsets.onlinePartitions(topic));
+            List<TopicPartition> online = TopicAdmin.onlinePartitions(List.of(topic));
+            Map<TopicPartition, Long> beginning =
+                    Offsets.of(admin, Failures.THROW).beginning(online);
+            Map<TopicPartition, Long> end = Offsets.of(admin, Failures.THROW).end(online);
             List<Map<String, Object>> rows = new ArrayList<>();
             for (TopicPartitionInfo partition : topic.partitions()) {
                 TopicPartition key = new TopicPartition(name, partition.partition());
@@ -183,14 +185,11 @@ final class Topics implements Runnable {
                         "end",
                         end.get(key)));
             }
-            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-            Config config = KafkaResults.await(
-                            admin.describeConfigs(List.of(resource)).all())
-                    .get(resource);
             Map<String, Object> settings = new TreeMap<>();
-            config.entries().stream()
-                    .filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                    .forEach(entry -> settings.put(entry.name(), entry.value()));
+            new TopicAdmin(admin)
+                    .config(name).entries().stream()
+                            .filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                            .forEach(entry -> settings.put(entry.name(), entry.value()));
             if (output.isJson()) {
                 return output.printJson(row("name", name, "partitions", rows, "settings", settings));
             }
@@ -204,7 +203,7 @@ final class Topics implements Runnable {
                     "in_sync",
                     "begin",
                     "end");
-        }
+        });
     }
 
     @Command(
@@ -247,7 +246,7 @@ final class Topics implements Runnable {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "nothing to change; specify --partitions, --set or --unset");
         }
-        try (Admin admin = target.admin()) {
+        return target.withAdmin(admin -> {
             describeExisting(admin, name);
             if (changes.stream()
                     .anyMatch(change -> change.configEntry().name().equals("cleanup.policy")
@@ -264,7 +263,7 @@ final class Topics implements Runnable {
                         .all());
             }
             return output.printResult("changed " + name, row("name", name, "changed", true));
-        }
+        });
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete topics and all their records.")
@@ -329,14 +328,10 @@ final class Topics implements Runnable {
 
     static TopicDescription describeExisting(Admin admin, String name) throws IOException, InterruptedException {
         try {
-            return KafkaResults.await(admin.describeTopics(List.of(name)).allTopicNames())
-                    .get(name);
-        } catch (IOException e) {
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw KafkaResults.notFound(
-                        "topic", name, KafkaResults.await(admin.listTopics().names()));
-            }
-            throw e;
+            return new TopicAdmin(admin).describe(name);
+        } catch (UnknownTopicOrPartitionException _) {
+            throw KafkaResults.notFound(
+                    "topic", name, KafkaResults.await(admin.listTopics().names()));
         }
     }
 

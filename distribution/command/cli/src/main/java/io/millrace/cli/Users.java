@@ -1,9 +1,9 @@
 package io.millrace.cli;
 
+import io.millrace.admin.AclNames;
 import io.millrace.api.text.Line;
 import io.millrace.api.text.LineReader;
 import io.millrace.cli.acl.AclFormatter;
-import io.millrace.cli.acl.AclNames;
 import io.millrace.cli.record.Printable;
 import io.millrace.cli.security.Passwords;
 import java.io.IOException;

@@ -27,7 +27,13 @@ class BundlesTest {
     @Test
     void whatStartsTheFrameworkUsesOfBundlesWhatReadsTextAndLocksFilesOnly() {
         assertThat(strangers("io.millrace.launcher", List.of("api.text", "api.lock"))).isEmpty();
-        assertThat(strangers("io.millrace.cli", List.of("launcher", "api.text"))).isEmpty();
+        assertThat(strangers("io.millrace.cli", List.of("launcher", "api.text", "admin"))).isEmpty();
+    }
+
+    @Test
+    void embeddedLibrariesUseNoBundleButTheApi() {
+        assertThat(strangers("io.millrace.table", List.of("api"))).isEmpty();
+        assertThat(strangers("io.millrace.admin", List.of())).isEmpty();
     }
 
     @Test

@@ -2,12 +2,10 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.AclNames;
 import io.millrace.api.http.HttpError;
 import io.millrace.caller.Json;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -21,11 +19,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * becomes a filter that matches many ACLs.
  */
 final class AclJson {
-
-    /** The constants of Kafka's enums that are valid only in filters. */
-    private static final Set<String> FILTER_ONLY = Set.of("UNKNOWN", "ANY", "MATCH");
-
-    private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     private AclJson() {}
 
@@ -62,9 +55,7 @@ final class AclJson {
         ResourcePattern pattern = acl.pattern();
         boolean isWildcard = pattern.patternType() == PatternType.LITERAL
                 && pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
-        if (pattern.resourceType() == ResourceType.TOPIC
-                && !isWildcard
-                && !TOPIC_NAME.matcher(pattern.name()).matches()) {
+        if (pattern.resourceType() == ResourceType.TOPIC && !isWildcard && !AclNames.isTopic(pattern.name())) {
             throw new HttpError(
                     422,
                     "no topic can match '" + pattern.name()
@@ -76,9 +67,7 @@ final class AclJson {
 
     private static <T extends Enum<T>> T constant(JsonNode json, String field, T[] constants) {
         String name = Json.text(json, field);
-        List<T> valid = Arrays.stream(constants)
-                .filter(constant -> !FILTER_ONLY.contains(constant.name()))
-                .toList();
+        List<T> valid = AclNames.concrete(constants);
         return valid.stream()
                 .filter(constant -> constant.name().equals(name))
                 .findFirst()

@@ -2,20 +2,23 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.Failures;
+import io.millrace.admin.GroupAdmin;
+import io.millrace.admin.GroupAdmin.Progress;
+import io.millrace.admin.Offsets;
 import io.millrace.api.http.HttpError;
 import io.millrace.caller.Json;
 import io.millrace.caller.KafkaClients;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /** Resets the offsets of an empty group, and deletes groups. */
@@ -42,26 +45,14 @@ final class GroupReset {
             topic.partitions()
                     .forEach(partition -> partitions.add(new TopicPartition(topic.name(), partition.partition())));
         }
-        partitions.sort(Groups::order);
-        Map<TopicPartition, Long> targets = targets(admin, partitions, request);
-        boolean isShareGroup = Groups.listing(admin, group)
-                .filter(listed -> listed.protocol().equals("share"))
-                .isPresent();
-        Map<TopicPartition, OffsetAndMetadata> before = new HashMap<>();
-        if (isShareGroup) {
-            Groups.shareOffsets(admin, group)
-                    .forEach((partition, offset) -> before.put(partition, new OffsetAndMetadata(offset.startOffset())));
-        } else {
-            before.putAll(
-                    KafkaClients.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
-        }
-        boolean preview = request.path("preview").asBoolean();
-        if (!preview && isShareGroup) {
-            KafkaClients.await(admin.alterShareGroupOffsets(group, targets).all());
-        } else if (!preview) {
-            Map<TopicPartition, OffsetAndMetadata> offsets = targets.entrySet().stream()
-                    .collect(Collectors.toMap(Map.Entry::getKey, target -> new OffsetAndMetadata(target.getValue())));
-            KafkaClients.await(admin.alterConsumerGroupOffsets(group, offsets).all());
+        partitions.sort(Offsets.ORDER);
+        Map<TopicPartition, Long> targets = targets(Offsets.of(admin, Failures.OMIT), partitions, request);
+        GroupType type =
+                Groups.listing(admin, group).flatMap(GroupListing::type).orElse(GroupType.CLASSIC);
+        GroupAdmin groups = new GroupAdmin(admin, type == GroupType.SHARE ? Failures.OMIT : Failures.THROW);
+        Map<TopicPartition, Progress> before = groups.progress(group, type);
+        if (!request.path("preview").asBoolean()) {
+            groups.reset(group, type, targets);
         }
         ObjectNode response = Json.object();
         ArrayNode changes = response.putArray("changes");
@@ -92,27 +83,13 @@ final class GroupReset {
         return topics;
     }
 
-    private static Map<TopicPartition, Long> targets(Admin admin, List<TopicPartition> partitions, ObjectNode request)
-            throws InterruptedException {
-        Map<TopicPartition, Long> latest = Topics.offsets(admin, partitions, OffsetSpec.latest());
+    private static Map<TopicPartition, Long> targets(
+            Offsets offsets, List<TopicPartition> partitions, ObjectNode request) throws InterruptedException {
         return switch (Json.text(request, "to")) {
-            case "earliest" -> Topics.offsets(admin, partitions, OffsetSpec.earliest());
-            case "latest" -> latest;
-            case "offset" -> {
-                long offset = Json.number(request, "value");
-                Map<TopicPartition, Long> earliest = Topics.offsets(admin, partitions, OffsetSpec.earliest());
-                Map<TopicPartition, Long> clamped = new HashMap<>();
-                latest.forEach((partition, end) ->
-                        clamped.put(partition, Math.clamp(offset, earliest.getOrDefault(partition, 0L), end)));
-                yield clamped;
-            }
-            case "time" -> {
-                Map<TopicPartition, Long> found =
-                        Topics.offsets(admin, partitions, OffsetSpec.forTimestamp(Json.number(request, "value")));
-                // A partition with no record at or after that time is reset to its end offset.
-                found.replaceAll((partition, offset) -> offset < 0 ? latest.getOrDefault(partition, 0L) : offset);
-                yield found;
-            }
+            case "earliest" -> offsets.beginning(partitions);
+            case "latest" -> offsets.end(partitions);
+            case "offset" -> offsets.at(Json.number(request, "value"), partitions);
+            case "time" -> offsets.at(Instant.ofEpochMilli(Json.number(request, "value")), partitions);
             case String other -> throw new HttpError(422, "to must be earliest, latest, offset or time, not " + other);
         };
     }

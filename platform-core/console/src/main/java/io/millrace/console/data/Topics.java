@@ -2,21 +2,20 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.Failures;
+import io.millrace.admin.Offsets;
+import io.millrace.admin.TopicAdmin;
 import io.millrace.api.http.HttpError;
 import io.millrace.caller.Json;
 import io.millrace.caller.KafkaClients;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -94,41 +93,19 @@ final class Topics {
     /** @throws HttpError if the topic does not exist */
     static TopicDescription describe(Admin admin, String name) throws InterruptedException {
         try {
-            return KafkaClients.await(
-                    admin.describeTopics(List.of(name)).topicNameValues().get(name));
+            return new TopicAdmin(admin).describe(name);
         } catch (UnknownTopicOrPartitionException _) {
             throw new HttpError(404, "topic " + name + " does not exist");
         }
     }
 
     private static Snapshot fetchOffsets(Admin admin, List<TopicDescription> found) throws InterruptedException {
-        List<TopicPartition> online = found.stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .filter(partition -> partition.leader() != null
-                                && !partition.leader().isEmpty())
-                        .map(partition -> new TopicPartition(topic.name(), partition.partition())))
-                .toList();
+        List<TopicPartition> online = TopicAdmin.onlinePartitions(found);
+        Offsets offsets = Offsets.of(admin, Failures.OMIT);
         return new Snapshot(
                 found.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(),
-                offsets(admin, online, OffsetSpec.earliest()),
-                offsets(admin, online, OffsetSpec.latest()));
-    }
-
-    static Map<TopicPartition, Long> offsets(Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec)
-            throws InterruptedException {
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.forEach(partition -> request.put(partition, spec));
-        ListOffsetsResult response = admin.listOffsets(request);
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (TopicPartition partition : partitions) {
-            try {
-                offsets.put(partition, response.partitionResult(partition).get().offset());
-            } catch (ExecutionException e) {
-                // The partition has moved or was deleted; the next refresh picks up a moved one.
-                continue;
-            }
-        }
-        return offsets;
+                offsets.beginning(online),
+                offsets.end(online));
     }
 
     /**

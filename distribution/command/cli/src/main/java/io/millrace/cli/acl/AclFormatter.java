@@ -1,5 +1,6 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.AclNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

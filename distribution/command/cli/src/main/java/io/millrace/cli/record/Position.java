@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.admin.Offsets;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
 
 /** A position in a partition, as given on the command line. */
 public sealed interface Position {
@@ -42,6 +44,20 @@ public sealed interface Position {
 
     /** The first record at or after that time. */
     record Time(Instant time) implements Position {}
+
+    /** Resolves the position to offsets, clamped to each partition's start and end offset. */
+    default Map<TopicPartition, Long> resolve(Offsets offsets, Collection<TopicPartition> partitions)
+            throws InterruptedException {
+        return switch (this) {
+            case Beginning _ -> offsets.beginning(partitions);
+            case End _ -> offsets.end(partitions);
+            case Offset number
+            when number.isTimestamp(offsets.end(partitions).values()) ->
+                offsets.at(Instant.ofEpochMilli(number.offset()), partitions);
+            case Offset(long offset) -> offsets.at(offset, partitions);
+            case Time(Instant time) -> offsets.at(time, partitions);
+        };
+    }
 
     Pattern NUMBER = Pattern.compile("\\d{1,18}");
     Pattern AGO = Pattern.compile("(\\d{1,9})(s|m|h|d)");

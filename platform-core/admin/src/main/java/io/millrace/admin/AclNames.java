@@ -1,4 +1,4 @@
-package io.millrace.cli.acl;
+package io.millrace.admin;
 
 import java.net.InetAddress;
 import java.util.Collection;
@@ -24,7 +24,7 @@ public final class AclNames {
         List<String> topics = split(lists);
         for (String topic : topics) {
             String name = topic.endsWith("*") ? topic.substring(0, topic.length() - 1) : topic;
-            if (!topic.equals("*") && !TOPIC.matcher(name).matches()) {
+            if (!topic.equals("*") && !isTopic(name)) {
                 throw new IllegalArgumentException("'" + topic
                         + "' is not a topic name; use letters, digits, '.', '_' and '-', and * only at the"
                         + " end, as in 'orders*'");
@@ -33,7 +33,19 @@ public final class AclNames {
         return topics;
     }
 
-    static List<String> split(Collection<String> lists) {
+    /** Whether the text is the name of a topic, or a prefix of one. */
+    public static boolean isTopic(String text) {
+        return TOPIC.matcher(text).matches();
+    }
+
+    /** Returns the constants of one of Kafka's ACL enums, without those that are valid only in filters. */
+    public static <T extends Enum<T>> List<T> concrete(T[] constants) {
+        return Stream.of(constants)
+                .filter(constant -> !List.of("UNKNOWN", "ANY", "MATCH").contains(constant.name()))
+                .toList();
+    }
+
+    public static List<String> split(Collection<String> lists) {
         return lists.stream()
                 .flatMap(list -> Stream.of(list.split(",", -1)))
                 .map(String::strip)
@@ -76,7 +88,7 @@ public final class AclNames {
      * Normalizes an IP address. Brokers compare the text of a client's address, so a host name would never match. A
      * CIDR range is left for the broker to validate.
      */
-    static String host(String text) {
+    public static String host(String text) {
         if (text.equals("*") || text.contains("/")) {
             return text;
         }
@@ -89,10 +101,8 @@ public final class AclNames {
     }
 
     /** Ignores case and separators: DescribeConfigs, describe-configs and DESCRIBE_CONFIGS are the same. */
-    static AclOperation operation(String text) {
-        List<AclOperation> known = Stream.of(AclOperation.values())
-                .filter(each -> each != AclOperation.UNKNOWN && each != AclOperation.ANY)
-                .toList();
+    public static AclOperation operation(String text) {
+        List<AclOperation> known = concrete(AclOperation.values());
         return known.stream()
                 .filter(each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", "")))
                 .findFirst()
@@ -100,11 +110,11 @@ public final class AclNames {
                         "'" + text + "' is not an operation; valid operations are " + format(known)));
     }
 
-    static String format(Enum<?> constant) {
+    public static String format(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static String format(Collection<AclOperation> operations) {
+    public static String format(Collection<AclOperation> operations) {
         return operations.stream().map(AclNames::format).collect(Collectors.joining(", "));
     }
 }

@@ -1,4 +1,4 @@
-package io.millrace.cli;
+package io.millrace.admin;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,14 +18,18 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /** The state and members of a group of any type, from the descriptions that the Admin API has for each. */
-record GroupView(GroupType type, GroupState state, String assignor, List<Member> members) {
+public record GroupView(GroupType type, GroupState state, String assignor, List<Member> members) {
 
-    /** @param partitions for a streams group, the input partitions of its active tasks */
-    record Member(String id, String clientId, String host, Set<TopicPartition> partitions) {
+    /**
+     * @param instanceId null unless it is a static member of a classic or consumer group
+     * @param partitions for a streams group, the input partitions of its active tasks
+     */
+    public record Member(String id, String instanceId, String clientId, String host, Set<TopicPartition> partitions) {
 
         static Member of(MemberDescription member) {
             return new Member(
                     member.consumerId(),
+                    member.groupInstanceId().orElse(null),
                     member.clientId(),
                     member.host(),
                     member.assignment().topicPartitions());
@@ -34,6 +38,7 @@ record GroupView(GroupType type, GroupState state, String assignor, List<Member>
         static Member of(ShareMemberDescription member) {
             return new Member(
                     member.consumerId(),
+                    null,
                     member.clientId(),
                     member.host(),
                     member.assignment().topicPartitions());
@@ -49,11 +54,11 @@ record GroupView(GroupType type, GroupState state, String assignor, List<Member>
                         .flatMap(tasks -> tasks.partitions().stream())
                         .forEach(index -> topics.forEach(topic -> partitions.add(new TopicPartition(topic, index))));
             }
-            return new Member(member.memberId(), member.clientId(), member.clientHost(), partitions);
+            return new Member(member.memberId(), null, member.clientId(), member.clientHost(), partitions);
         }
     }
 
-    static GroupView of(ConsumerGroupDescription group) {
+    public static GroupView of(ConsumerGroupDescription group) {
         return new GroupView(
                 group.type(),
                 group.groupState(),
@@ -78,7 +83,7 @@ record GroupView(GroupType type, GroupState state, String assignor, List<Member>
     }
 
     /** Returns the members that each partition is assigned to. Only a share group has more than one. */
-    Map<TopicPartition, List<Member>> owners() {
+    public Map<TopicPartition, List<Member>> owners() {
         Map<TopicPartition, List<Member>> owners = new HashMap<>();
         members.forEach(member -> member.partitions()
                 .forEach(partition -> owners.computeIfAbsent(partition, _ -> new ArrayList<>())
