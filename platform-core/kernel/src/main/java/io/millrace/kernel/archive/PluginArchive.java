@@ -149,8 +149,8 @@ public final class PluginArchive {
     private List<Path> unpackTar(Path work, Budget budget) throws IOException {
         List<Path> jars = new ArrayList<>();
         try (InputStream in = new GZIPInputStream(Files.newInputStream(file), 64 * 1024)) {
-            TarFile tar = new TarFile(fileName, in);
-            for (String name = tar.next(); name != null; name = tar.next()) {
+            TarEntries tar = new TarEntries(fileName, in);
+            for (String name = tar.nextFile(budget); name != null; name = tar.nextFile(budget)) {
                 budget.entry();
                 String path = EntryName.checked(fileName, name);
                 if (EntryName.isJar(path)) {
@@ -159,10 +159,14 @@ public final class PluginArchive {
                     budget.copy(tar.content(), OutputStream.nullOutputStream());
                 }
             }
-        } catch (EOFException | ZipException | NumberFormatException e) {
-            throw new ArchiveException(fileName + " is not a complete tar.gz (" + e.getMessage() + "); the file is corrupt, download it again", e);
+        } catch (EOFException | ZipException e) {
+            throw corruptTar(fileName, e);
         }
         return jars;
+    }
+
+    static ArchiveException corruptTar(String archive, Exception cause) {
+        return new ArchiveException(archive + " is not a complete tar.gz (" + cause.getMessage() + "); the file is corrupt, download it again", cause);
     }
 
     private static Path unpack(String entry, InputStream in, Path work, int number, Budget budget) throws IOException {
