@@ -90,8 +90,9 @@ export class Job extends View {
   }
 
   #settings() {
-    const {args, application_ids: ids = [], system_properties: properties = {}} = this.#job;
-    const program = args ? {'application.id': ids.join(', '), arguments: args.join(' '), ...Object.fromEntries(Object.entries(properties).map(([key, value]) => [`-D${key}`, value]))} : {};
+    const {args, application_ids: ids = [], system_properties: properties = {}, env = {}} = this.#job;
+    const program = args ? {'application.id': ids.join(', '), arguments: args.join(' '), ...Object.fromEntries(Object.entries(properties).map(([key, value]) => [`-D${key}`, value])),
+      ...Object.fromEntries(Object.entries(env).map(([name, value]) => [`$${name}`, value]))} : {};
     const all = {job: this.#job.job, plugin: `${this.#job.plugin} ${this.#job.plugin_version}`, engine: this.#job.engine, ...program, ...this.#job.config};
     return html`<dl class="config">${Object.entries(all).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
   }

@@ -77,6 +77,10 @@ final class KafkaStreamsHost implements ProgramHost, MainHost {
         if (!nodeWide.isEmpty()) {
             throw new PluginException("job " + job + ": the system properties " + nodeWide + " apply to the whole JVM; set them in MILLRACE_OPTS instead");
         }
+        List<String> variables = main.env().keySet().stream().filter(name -> Environment.isNodeWide(name, main.env().get(name))).sorted().toList();
+        if (!variables.isEmpty()) {
+            throw new PluginException("job " + job + ": the environment variables " + variables + " apply to the whole JVM; set them for the node instead");
+        }
         return applications -> MainProgram.launch(new ProgramProcess.Setup(job, plugin, main, config, client, nextProgramDirectory(job), SubstituteClasses.ALL),
                 new MainProgram.Node(state, instances, room), applications);
     }
@@ -95,6 +99,7 @@ final class KafkaStreamsHost implements ProgramHost, MainHost {
     }
 
     private static void initializeKafkaStreams() {
+        TaskIdFields.restore();
         try (var _ = PluginScope.of(KafkaStreamsHost.class.getClassLoader())) {
             // Its configuration looks classes up by name when it is first used, and would stay broken for all if that were in a plugin that lacks some.
             Class.forName("org.apache.kafka.streams.StreamsConfig", true, KafkaStreamsHost.class.getClassLoader());

@@ -66,6 +66,9 @@ final class JobRunCommand implements Callable<Integer> {
             description = "A system property of this job.")
     private Map<String, String> systemProperties = Map.of();
 
+    @Mixin
+    private JobEnvironment environment;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Map<String, Object> definition = definition();
@@ -105,6 +108,11 @@ final class JobRunCommand implements Callable<Integer> {
         Map<String, String> properties = new LinkedHashMap<>(systemProperties);
         properties.replaceAll((_, value) -> withAbsolutePath(value));
         definition.put("system_properties", properties);
+        Map<String, String> env = environment.read();
+        if (!env.isEmpty()) {
+            env.replaceAll((_, value) -> withAbsolutePath(value));
+            definition.put("env", env);
+        }
         definition.put("config", Definition.of(settings, Set.of()).settings());
         return definition;
     }
@@ -180,7 +188,7 @@ final class JobRunCommand implements Callable<Integer> {
     /** The node hides secrets, so only it can compare a job that has some. */
     private static List<String> differences(Rest rest, Map<?, ?> job, Map<String, Object> definition)
             throws IOException {
-        List<String> different = Stream.of("main", "args", "system_properties", "config")
+        List<String> different = Stream.of("main", "args", "system_properties", "env", "config")
                 .filter(field -> !Objects.equals(job.get(field), definition.get(field)))
                 .toList();
         if (different.stream().noneMatch(field -> String.valueOf(job.get(field)).contains("[hidden]"))) {

@@ -7,9 +7,17 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
-/** The secrets in a job's settings, system properties and arguments. Immutable. */
+/** The secrets in a job's settings, system properties, environment variables and arguments. Immutable. */
 final class JobSecrets {
+
+    /** Variables are named more freely than settings, and are the usual place for secrets. */
+    private static final Pattern SECRET_VARIABLE = Pattern.compile("(?i)passw|secret|credential|jaas|user_?info"
+            + "|(?:^|[._-])(?:pass|token|auth|key|dsn)$|(?:token|key)_?(?:value|base64|pem)$");
+
+    /** A member of a JSON value, as in {@code SPRING_APPLICATION_JSON}. */
+    private static final Pattern JSON_MEMBER = Pattern.compile("\"([\\w.-]{1,200})\"\\s{0,9}:\\s{0,9}\"([^\"]*+)\"");
 
     private final List<String> secrets = new ArrayList<>();
     private final JobSpec redacted;
@@ -24,7 +32,8 @@ final class JobSecrets {
                                 main.plugin(),
                                 main.mainClass(),
                                 redact(main.args()),
-                                redact(main.systemProperties()))));
+                                redact(main.systemProperties()),
+                                redactEnv(main.env()))));
         secrets.removeIf(secret -> !SecretSettings.isDistinctive(secret));
     }
 
@@ -42,6 +51,25 @@ final class JobSecrets {
         Map<String, String> shown = new HashMap<>(settings);
         shown.replaceAll(this::redact);
         return shown;
+    }
+
+    private Map<String, String> redactEnv(Map<String, String> env) {
+        Map<String, String> shown = new HashMap<>(env);
+        shown.replaceAll((name, value) -> {
+            List<String> members = JSON_MEMBER
+                    .matcher(value)
+                    .results()
+                    .filter(member -> isSecretVariable(member.group(1)))
+                    .map(member -> member.group(2))
+                    .toList();
+            secrets.addAll(members);
+            return redact(isSecretVariable(name) || !members.isEmpty(), value);
+        });
+        return shown;
+    }
+
+    private static boolean isSecretVariable(String name) {
+        return SecretSettings.isSecretKey(name) || SECRET_VARIABLE.matcher(name).find();
     }
 
     /** An argument is a value if it follows an option, as in {@code --password x}, or a name and an equals sign. */
@@ -65,9 +93,13 @@ final class JobSecrets {
     }
 
     private String redact(String key, String value) {
+        return redact(SecretSettings.isSecretKey(key), value);
+    }
+
+    private String redact(boolean isSecret, String value) {
         List<String> embedded = SecretSettings.embeddedIn(value);
         secrets.addAll(embedded);
-        if (SecretSettings.isSecretKey(key) && !value.isEmpty()) {
+        if (isSecret && !value.isEmpty()) {
             secrets.add(value.strip());
             return SecretSettings.HIDDEN;
         }

@@ -31,7 +31,7 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
     /** What topic names may consist of, because it becomes part of some; short enough to leave room for the rest. */
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,100}");
     private static final Set<String> MEMBERS = Set.of("name", "job", "config");
-    private static final Set<String> MAIN_MEMBERS = Set.of("name", "plugin", "main", "args", "system_properties", "config");
+    private static final Set<String> MAIN_MEMBERS = Set.of("name", "plugin", "main", "args", "system_properties", "env", "config");
 
     JobSpec {
         config = Map.copyOf(config);
@@ -57,7 +57,7 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
         unknown.removeAll(root.has("plugin") ? MAIN_MEMBERS : MEMBERS);
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException(from + ": unknown fields " + unknown + (root.has("plugin")
-                    ? "; a job that runs main() has name, plugin, main, args, system_properties and config" : "; a job has name, job and config"));
+                    ? "; a job that runs main() has name, plugin, main, args, system_properties, env and config" : "; a job has name, job and config"));
         }
         String name = text(root, "name", from);
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
@@ -72,7 +72,11 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
             throw new IllegalArgumentException(from + ": args must be an array of strings");
         }
         MainSpec main = new MainSpec(text(root, "plugin", from), root.has("main") ? text(root, "main", from) : "",
-                args.valueStream().map(JsonNode::textValue).toList(), strings(root, "system_properties", from));
+                args.valueStream().map(JsonNode::textValue).toList(), strings(root, "system_properties", from), strings(root, "env", from));
+        // The name is not shown, because a mistyped one may contain the value.
+        if (main.env().keySet().stream().anyMatch(variable -> !variable.matches("[^=\\x00]+"))) {
+            throw new IllegalArgumentException(from + ": a name in env is empty, or contains '=' or NUL; write {\"NAME\": \"VALUE\"}");
+        }
         return new JobSpec(name, main.mainClass().isEmpty() ? main.plugin() : main.mainClass(), config, Optional.of(main));
     }
 
@@ -114,6 +118,10 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
             }
             fields.put("args", spec.args());
             fields.put("system_properties", spec.systemProperties());
+            // Earlier releases reject the field.
+            if (!spec.env().isEmpty()) {
+                fields.put("env", spec.env());
+            }
         });
         return fields;
     }
@@ -124,7 +132,7 @@ record JobSpec(String name, String job, Map<String, String> config, Optional<Mai
         own.put("config", config);
         Map<String, Object> others = other.mainFields();
         others.put("config", other.config);
-        return Stream.of("plugin", "main", "args", "system_properties", "config").filter(field -> !Objects.equals(own.get(field), others.get(field))).toList();
+        return Stream.of("plugin", "main", "args", "system_properties", "env", "config").filter(field -> !Objects.equals(own.get(field), others.get(field))).toList();
     }
 
     byte[] toJson() {

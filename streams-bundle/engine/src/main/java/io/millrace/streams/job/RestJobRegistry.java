@@ -31,6 +31,7 @@ final class RestJobRegistry implements BuiltInJobs {
     private static final byte BUILT_IN_LEVEL = 2;
     private static final byte EPOCH_LEVEL = 3;
     private static final byte INDEX_LEVEL = 4;
+    private static final byte ENV_LEVEL = 5;
 
     private final Jobs jobs;
     private final JobFiles files;
@@ -65,6 +66,9 @@ final class RestJobRegistry implements BuiltInJobs {
         }
         if (spec.main().isPresent()) {
             requireSupport(MAIN_LEVEL, "a job with a main()");
+        }
+        if (spec.main().filter(main -> !main.env().isEmpty()).isPresent()) {
+            requireSupport(ENV_LEVEL, "a job with environment variables");
         }
         if (spec.isBuiltIn()) {
             requireSupport(BUILT_IN_LEVEL, "a job of the kind " + spec.job());
@@ -134,8 +138,8 @@ final class RestJobRegistry implements BuiltInJobs {
             return;
         }
         int node = nodeId.getAsInt();
-        if (node >= 0 && supportLevel(node) < INDEX_LEVEL) {
-            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {INDEX_LEVEL});
+        if (node >= 0 && supportLevel(node) < ENV_LEVEL) {
+            cluster.put(MAIN_SUPPORT, Integer.toString(node), new byte[] {ENV_LEVEL});
         }
         if (!files.areShared()) {
             Map<String, JobSpec> clusterJobs = clusterJobs();

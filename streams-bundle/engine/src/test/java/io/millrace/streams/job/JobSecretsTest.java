@@ -51,6 +51,26 @@ class JobSecretsTest {
         assertThat(shown.main().orElseThrow().args()).containsExactly(expected.split(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        SPRING_DATASOURCE_PASSWORD | s3cret-1                       | [hidden]
+        DB_PASS                    | s3cret-1                       | [hidden]
+        STRIPE_KEY                 | s3cret-1                       | [hidden]
+        SECRET_KEY_BASE            | s3cret-1                       | [hidden]
+        BASIC_AUTH_USER_INFO       | s3cret-1                       | [hidden]
+        KAFKA_SASL_JAAS_CONFIG     | s3cret-1                       | [hidden]
+        SPRING_APPLICATION_JSON    | {"db": {"password":"s3cret-1"}} | [hidden]
+        DATABASE_URL               | postgres://ann:s3cret-1@db/a   | postgres://ann:[hidden]@db/a
+        DEFAULT_KEY_SERDE          | com.example.Serde              | com.example.Serde
+        """)
+    void environmentVariablesShowNoSecrets(String name, String value, String shown) {
+        MainSpec main = new MainSpec("app", "", List.of(), Map.of(), Map.of(name, value));
+        JobSecrets secrets = new JobSecrets(new JobSpec("job", "app", Map.of(), Optional.of(main)));
+
+        assertThat(secrets.redacted().main().orElseThrow().env()).isEqualTo(Map.of(name, shown));
+        assertThat(secrets.mask("cannot use " + value)).doesNotContain("s3cret");
+    }
+
     @Test
     void anErrorIsMaskedUnlessThePasswordIsAPlainWord() {
         JobSecrets secrets = secrets(Map.of("db.password", "s3cret-1", "other.password", "login"));

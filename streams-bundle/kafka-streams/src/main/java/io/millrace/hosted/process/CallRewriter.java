@@ -26,6 +26,7 @@ import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LabelTarget;
 import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDesc;
 import java.lang.constant.DirectMethodHandleDesc;
@@ -93,6 +94,7 @@ final class CallRewriter implements ClassTransform {
                     case InvokeInstruction invoke -> Redirections.affects(call(invoke));
                     case InvokeDynamicInstruction invoke -> hasAffectedReference(invoke);
                     case FieldInstruction field -> isStandardStream(field);
+                    case TypeCheckInstruction check -> isLogbackCast(check);
                     default -> false;
                 });
     }
@@ -133,6 +135,11 @@ final class CallRewriter implements ClassTransform {
 
     private static boolean isStandardStream(FieldInstruction field) {
         return field.opcode() == Opcode.GETSTATIC && field.owner().name().equalsString("java/lang/System");
+    }
+
+    private static boolean isLogbackCast(TypeCheckInstruction check) {
+        return check.opcode() == Opcode.CHECKCAST
+                && OwnLogback.TYPES.contains(check.type().asSymbol());
     }
 
     /** Replaces a method reference by one to a new method of this class, which makes the call as any other does. */
@@ -261,6 +268,10 @@ final class CallRewriter implements ClassTransform {
                 when isStandardStream(field) ->
                     code.invokestatic(
                             Redirections.CALLS, field.name().stringValue(), MethodTypeDesc.of(field.typeSymbol()));
+                case TypeCheckInstruction check
+                when isLogbackCast(check) ->
+                    code.invokestatic(Redirections.CALLS, "ownLogback", MethodTypeDesc.of(CD_Object, CD_Object))
+                            .with(check);
                 case LabelTarget target -> bind(code, target.label());
                 default -> code.with(element);
             }

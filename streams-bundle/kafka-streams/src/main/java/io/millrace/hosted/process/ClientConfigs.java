@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /**
  * Points a program's own Kafka clients at the job's cluster. The first {@code bootstrap.servers} that the program uses
@@ -42,12 +43,18 @@ public final class ClientConfigs {
         this.rejection = rejection;
     }
 
+    /** Returns whether a key is one of Kafka's security settings, rather than a program's with a similar name. */
+    public static boolean isSecuritySetting(String key) {
+        return SECURITY_PREFIXES.stream().anyMatch(key::startsWith)
+                && AdminClientConfig.configNames().contains(key);
+    }
+
     /** Returns a copy of a client's config with the address and credentials that it is to use. */
     public Map<String, Object> redirect(Map<?, ?> config) {
         Map<String, Object> copy = new HashMap<>();
         config.forEach((key, value) -> copy.put(String.valueOf(key), value));
         if (isJobCluster(copy.get(BOOTSTRAP_SERVERS))) {
-            copy.keySet().removeIf(key -> SECURITY_PREFIXES.stream().anyMatch(key::startsWith));
+            copy.keySet().removeIf(ClientConfigs::isSecuritySetting);
             copy.putAll(cluster);
         }
         return copy;

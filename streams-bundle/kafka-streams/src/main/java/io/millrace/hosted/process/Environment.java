@@ -1,11 +1,17 @@
 package io.millrace.hosted.process;
 
+import io.millrace.streams.flow.MainSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TimeZone;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -20,6 +26,12 @@ public final class Environment {
     private static final Pattern NODE_WIDE = Pattern.compile("(javax?|jdk|sun|com\\.sun|org\\.apache\\.kafka)\\..*"
             + "|user\\.(timezone|language|country|dir|home)|file\\.encoding|https?\\.(proxy|nonProxy).*");
 
+    /** Only the JVM reads these, when it starts. */
+    private static final Set<String> JVM_VARIABLES = Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+    /** The node's environment variables, overridden by the job's. */
+    public final Map<String, String> variables;
+
     public volatile Properties properties = (Properties) System.getProperties().clone();
     public volatile InputStream in = new IdleInput();
     public volatile PrintStream out = System.out;
@@ -27,12 +39,16 @@ public final class Environment {
     public volatile Thread.UncaughtExceptionHandler uncaughtExceptionHandler;
 
     private final String job;
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    Environment(String job, Map<String, String> systemProperties) {
+    Environment(String job, MainSpec main) {
         this.job = job;
+        Map<String, String> all = new HashMap<>(System.getenv());
+        all.putAll(main.env());
+        this.variables = Collections.unmodifiableMap(all);
         // Spring Boot would otherwise try to reconfigure the node's logging.
         properties.put("org.springframework.boot.logging.LoggingSystem", "none");
-        properties.putAll(systemProperties);
+        properties.putAll(main.systemProperties());
     }
 
     /** Returns whether a system property has its usual effect only if it is set for the whole JVM. */
@@ -40,8 +56,16 @@ public final class Environment {
         return NODE_WIDE.matcher(key).matches();
     }
 
+    /** Returns whether an environment variable would change the whole JVM, and the node does not have that value. */
+    public static boolean isNodeWide(String variable, String value) {
+        return !value.equals(System.getenv(variable))
+                && (JVM_VARIABLES.contains(variable)
+                        || (variable.equals("TZ")
+                                && !TimeZone.getTimeZone(value).hasSameRules(TimeZone.getDefault())));
+    }
+
     public String setProperty(String key, String value) {
-        if (isNodeWide(key) && !value.equals(System.getProperty(key))) {
+        if (isNodeWide(key) && !value.equals(System.getProperty(key)) && reported.add(key)) {
             LOG.warn(
                     "job {} sets the system property {}, which only its own code sees; to set it for the JDK, add it"
                             + " to MILLRACE_OPTS",

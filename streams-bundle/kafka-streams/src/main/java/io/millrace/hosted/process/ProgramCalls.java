@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TimeZone;
 import org.apache.kafka.clients.admin.Admin;
@@ -73,6 +74,16 @@ public final class ProgramCalls {
     @Replaces(ClassLoader.class)
     public static InputStream getSystemResourceAsStream(String name) {
         return getSystemClassLoader().getResourceAsStream(name);
+    }
+
+    @Replaces(System.class)
+    public static Map<String, String> getenv() {
+        return PROCESS.environment().variables;
+    }
+
+    @Replaces(System.class)
+    public static String getenv(String name) {
+        return getenv().get(Objects.requireNonNull(name));
     }
 
     @Replaces(System.class)
@@ -247,6 +258,11 @@ public final class ProgramCalls {
         if (exception instanceof ProgramExit || PROCESS.isHalted()) {
             throw new ProgramExit();
         }
+    }
+
+    /** Called with each value that is cast to one of Logback's classes. */
+    public static Object ownLogback(Object value) {
+        return PROCESS.ownLogback(value);
     }
 
     /** Called by the constructors of the substitute for {@code KafkaStreams}. */

@@ -37,7 +37,7 @@ public final class ProgramJars {
     private final Path directory;
     private final List<Path> jars = new ArrayList<>();
 
-    /** The main class that the manifest of a plugin with one jar names. */
+    /** The main class that the manifest of a plugin with one jar names, or that of a Quarkus build. */
     private String declaredMain;
 
     private ProgramJars(Path directory) {
@@ -74,6 +74,8 @@ public final class ProgramJars {
         }
         if (extracted.jars.size() == 1) {
             extracted.readManifest(extracted.jars.getFirst());
+        } else {
+            extracted.orderQuarkusJars();
         }
         return extracted;
     }
@@ -110,6 +112,20 @@ public final class ProgramJars {
                 declaredMain = headers.getValue("Start-Class");
                 unpackSpringBoot(jar);
                 jars.remove(file);
+            }
+        }
+    }
+
+    /** Quarkus' launcher would use a class loader of its own too, in which the classes from its build come first. */
+    private void orderQuarkusJars() {
+        for (String name : List.of("generated-bytecode.jar", "transformed-bytecode.jar")) {
+            Optional<Path> built = jars.stream()
+                    .filter(jar -> jar.toString().endsWith("-" + name))
+                    .findFirst();
+            if (built.isPresent()) {
+                jars.remove(built.get());
+                jars.addFirst(built.get());
+                declaredMain = "io.quarkus.runner.GeneratedMain";
             }
         }
     }
@@ -152,8 +168,7 @@ public final class ProgramJars {
                 if (jar.getManifest() != null
                         && QUARKUS_FAST_JAR.equals(
                                 jar.getManifest().getMainAttributes().getValue("Main-Class"))) {
-                    throw new PluginException("Quarkus' fast-jar layout is not supported; build the program with"
-                            + " -Dquarkus.package.jar.type=uber-jar");
+                    throw new PluginException("this is only Quarkus' launcher; run the whole directory quarkus-app");
                 }
                 for (JarEntry entry : Collections.list(jar.entries())) {
                     if (isStreamsMain(jar, entry)) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.Manifest;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.slf4j.Logger;
 
 /**
@@ -29,9 +30,6 @@ public final class ProgramLoader extends URLClassLoader {
             List.of("org.apache.kafka.streams.", "org.rocksdb.", "io.millrace.hosted.", "io.millrace.streams.heap.");
     private static final List<String> FROM_KAFKA_BUNDLE =
             List.of("org.apache.kafka.clients.", "org.apache.kafka.common.", "org.apache.kafka.server.");
-
-    /** The plugin's loader has the platform's copies of these, for a program without its own. */
-    private static final List<String> OPTIONAL = List.of("com.fasterxml.jackson.", "org.apache.kafka.connect.");
 
     /** Extends the real {@code KafkaStreams}, so it would run outside the job. */
     private static final String NAMED_TOPOLOGIES =
@@ -61,7 +59,7 @@ public final class ProgramLoader extends URLClassLoader {
             if (loaded != null) {
                 return loaded;
             }
-            byte[] substitute = name.equals(ProgramCalls.class.getName()) ? callsClassFile() : substitutes.get(name);
+            byte[] substitute = substitute(name);
             if (substitute != null) {
                 return defineClass(name, substitute, 0, substitute.length);
             }
@@ -87,11 +85,22 @@ public final class ProgramLoader extends URLClassLoader {
         return prefixes.stream().anyMatch(name::startsWith);
     }
 
-    private static byte[] callsClassFile() throws ClassNotFoundException {
-        try (InputStream in = ProgramCalls.class.getResourceAsStream("ProgramCalls.class")) {
+    /** Returns the class file of a platform class that the program has its own version of, or null. */
+    private byte[] substitute(String name) throws ClassNotFoundException {
+        if (name.equals(ProgramCalls.class.getName())) {
+            return classFile(ProgramCalls.class);
+        }
+        // Resolves ${env:NAME} in Kafka's settings, so it has to see the job's variables.
+        return name.equals(EnvVarConfigProvider.class.getName())
+                ? CallRewriter.rewrite(classFile(EnvVarConfigProvider.class))
+                : substitutes.get(name);
+    }
+
+    private static byte[] classFile(Class<?> type) throws ClassNotFoundException {
+        try (InputStream in = type.getResourceAsStream(type.getSimpleName() + ".class")) {
             return in.readAllBytes();
         } catch (IOException e) {
-            throw new ClassNotFoundException(ProgramCalls.class.getName(), e);
+            throw new ClassNotFoundException(type.getName(), e);
         }
     }
 
@@ -100,7 +109,7 @@ public final class ProgramLoader extends URLClassLoader {
         String file = name.replace('.', '/') + ".class";
         URL url = findResource(file);
         if (url == null) {
-            if (hasPrefix(name, OPTIONAL)) {
+            if (PlatformLibraries.provides(name, own -> findResource(own) != null)) {
                 return plugin.loadClass(name);
             }
             throw new ClassNotFoundException(name);

@@ -58,6 +58,7 @@ public final class ProgramProcess {
     private final Function<Object[], Object> streamsFactory;
     private final Resources resources = new Resources();
     private final ProgramLoader loader;
+    private final OwnLogback logback;
     private final ThreadGroup group;
     private final Thread main;
 
@@ -79,7 +80,7 @@ public final class ProgramProcess {
         this.job = setup.job();
         this.directory = setup.directory();
         this.streamsFactory = streamsFactory;
-        this.environment = new Environment(job, setup.main().systemProperties());
+        this.environment = new Environment(job, setup.main());
         this.clientConfigs =
                 new ClientConfigs(setup.cluster(), setup.config().get(ClientConfigs.EXTERNAL_SERVERS), this::reject);
         String mainClass;
@@ -97,6 +98,7 @@ public final class ProgramProcess {
             deleteJars();
             throw e;
         }
+        this.logback = new OwnLogback(loader, environment);
         // Not a child of the group of virtual threads, which the caller may be in.
         this.group = new ProgramThreads(rootGroup(), "job-" + job);
         this.main = Thread.ofPlatform()
@@ -172,6 +174,10 @@ public final class ProgramProcess {
 
     public ClientConfigs clientConfigs() {
         return clientConfigs;
+    }
+
+    public Object ownLogback(Object value) {
+        return logback.counterpart(value);
     }
 
     public Object newStreams(Object[] arguments) {
