@@ -15,6 +15,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Treats the nodes of a cluster as the instances of one Kafka Streams application. Each node's
@@ -67,10 +68,12 @@ final class ClusterInstances {
     void configure(String job, Properties properties) {
         if (isClustered()) {
             properties.put("main.consumer.group.instance.id", groupInstanceId(job, nodeId.getAsInt()));
-            if (!properties.containsKey("session.timeout.ms")
-                    && !properties.containsKey("consumer.session.timeout.ms")) {
-                properties.putIfAbsent("main.consumer.session.timeout.ms", SESSION_TIMEOUT_MS);
-                properties.putIfAbsent("main.consumer.heartbeat.interval.ms", HEARTBEAT_INTERVAL_MS);
+            // The two depend on each other, so a program that sets one keeps Kafka's default for the other.
+            if (Stream.of("", "consumer.", "main.consumer.")
+                    .noneMatch(prefix -> properties.containsKey(prefix + "session.timeout.ms")
+                            || properties.containsKey(prefix + "heartbeat.interval.ms"))) {
+                properties.put("main.consumer.session.timeout.ms", SESSION_TIMEOUT_MS);
+                properties.put("main.consumer.heartbeat.interval.ms", HEARTBEAT_INTERVAL_MS);
             }
         }
     }

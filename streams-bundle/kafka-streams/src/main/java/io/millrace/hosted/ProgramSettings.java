@@ -8,16 +8,17 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.kafka.streams.StreamsConfig;
 
 /**
  * A job's settings after its program has changed the {@link Properties} that it was given.
  *
  * @param ignored the keys that the program changed although Millrace manages them
+ * @param asksForTransactions whether the program would process exactly once outside Millrace too
  */
-record ProgramSettings(Settings effective, Set<String> ignored) {
+record ProgramSettings(Settings effective, Set<String> ignored, boolean asksForTransactions) {
 
     private static final String COMMIT_INTERVAL = "commit.interval.ms";
-    private static final long DEFAULT_TRANSACTION_TIMEOUT_MS = 10_000;
 
     /** @throws IllegalArgumentException if a value has no string form that Kafka would parse */
     static ProgramSettings of(Settings given, Properties changed) {
@@ -29,13 +30,13 @@ record ProgramSettings(Settings effective, Set<String> ignored) {
         for (String key : keys) {
             String original = given.values().get(key);
             boolean isManaged = Settings.isManaged(Settings.withoutClientPrefix(key))
-                    || (key.equals(COMMIT_INTERVAL) && exceedsDefaultTransactionTimeout(values));
+                    || (key.equals(COMMIT_INTERVAL) && new TransactionSettings(values).hasLongCommitInterval());
             if (isManaged && !Objects.equals(original, values.get(key))) {
                 ignored.add(key);
                 values.compute(key, (_, _) -> original);
             }
         }
-        return new ProgramSettings(new Settings(given.job(), Map.copyOf(values)), ignored);
+        return new ProgramSettings(new Settings(given.job(), Map.copyOf(values)), ignored, false);
     }
 
     /** @param requested the properties of a main method, which may have values of any type */
@@ -51,7 +52,9 @@ record ProgramSettings(Settings effective, Set<String> ignored) {
         objects.values().removeIf(value -> value == null || value instanceof String);
         objects.keySet().removeIf(key -> settings.ignored.contains(key) || Settings.isManaged(key));
         return new ProgramSettings(
-                new Settings(given.job(), settings.effective.values(), Map.copyOf(objects)), settings.ignored);
+                new Settings(given.job(), settings.effective.values(), Map.copyOf(objects)),
+                settings.ignored,
+                StreamsConfig.EXACTLY_ONCE_V2.equals(requested.get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG)));
     }
 
     private static boolean hasText(Object value) {
@@ -60,16 +63,6 @@ record ProgramSettings(Settings effective, Set<String> ignored) {
             case Collection<?> list -> list.stream().allMatch(ProgramSettings::hasText);
             case null, default -> false;
         };
-    }
-
-    /** Such an interval is valid in a program written for at-least-once processing, but not with transactions. */
-    private static boolean exceedsDefaultTransactionTimeout(Map<String, String> values) {
-        String interval = values.getOrDefault(COMMIT_INTERVAL, "").strip();
-        return interval.matches("\\d{1,18}")
-                && Long.parseLong(interval) > DEFAULT_TRANSACTION_TIMEOUT_MS
-                && values.keySet().stream()
-                        .map(Settings::withoutClientPrefix)
-                        .noneMatch("transaction.timeout.ms"::equals);
     }
 
     private static String text(Object key, Object value) {
@@ -84,8 +77,10 @@ record ProgramSettings(Settings effective, Set<String> ignored) {
         };
     }
 
-    /** Returns a line for the job's plan, or an empty string if no setting is ignored. */
+    /** Returns the lines of the job's plan that name the ignored and replaced settings, if there are any. */
     String describeIgnored() {
-        return ignored.isEmpty() ? "" : "Ignored: the program sets " + ignored + ", which Millrace manages\n";
+        Map<String, String> replacements = new TransactionSettings(effective.values()).replacements();
+        return (ignored.isEmpty() ? "" : "Ignored: the program sets " + ignored + ", which Millrace manages\n")
+                + (replacements.isEmpty() ? "" : "Replaced: transactions need " + replacements + "\n");
     }
 }

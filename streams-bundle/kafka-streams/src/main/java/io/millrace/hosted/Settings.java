@@ -1,12 +1,14 @@
 package io.millrace.hosted;
 
 import io.millrace.api.plugin.PluginException;
+import io.millrace.hosted.process.ClientConfigs;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.apache.kafka.streams.StreamsConfig;
 
 /**
  * What Kafka Streams is told: the configuration that the user gave the job, and what is the platform's to say.
@@ -20,7 +22,6 @@ record Settings(String job, Map<String, String> values, Map<String, Object> obje
     private static final List<String> CLIENTS = List.of("", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "producer.", "admin.");
 
     private static final List<String> FIXED = List.of("application.id", "bootstrap.servers", "processing.guarantee", "state.dir", "group.protocol");
-    private static final List<String> SECURITY_PREFIXES = List.of("security.", "sasl.", "ssl.");
 
     Settings(String job, Map<String, String> values) {
         this(job, values, Map.of());
@@ -32,7 +33,7 @@ record Settings(String job, Map<String, String> values, Map<String, Object> obje
 
     /** Whether Millrace sets the key, or needs it to connect the job to the cluster. @param key without a client prefix */
     static boolean isManaged(String key) {
-        return FIXED.contains(key) || SECURITY_PREFIXES.stream().anyMatch(key::startsWith);
+        return FIXED.contains(key) || ClientConfigs.isSecuritySetting(key);
     }
 
     /** @throws PluginException naming every key that the user set and that is the platform's */
@@ -86,5 +87,17 @@ record Settings(String job, Map<String, String> values, Map<String, Object> obje
         properties.putAll(values);
         properties.putAll(objects);
         return properties;
+    }
+
+    /** What Kafka Streams runs with. @param maxTimeoutMs limits a transaction timeout that the job does not set */
+    Properties forTransactions(long maxTimeoutMs) {
+        Properties properties = properties();
+        properties.putAll(new TransactionSettings(values).overrides(maxTimeoutMs));
+        return properties;
+    }
+
+    /** For building the topology, and for Millrace's engine, which has its own producers. */
+    StreamsConfig config() {
+        return new StreamsConfig(forTransactions(Integer.MAX_VALUE));
     }
 }

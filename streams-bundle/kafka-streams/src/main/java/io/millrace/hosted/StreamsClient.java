@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.streams.ClientInstanceIds;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -42,15 +43,20 @@ import org.apache.kafka.streams.processor.StandbyUpdateListener;
 import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.processor.internals.DefaultStreamPartitioner;
+import org.apache.kafka.streams.processor.internals.TopologyMetadata;
 import org.apache.kafka.streams.query.StateQueryRequest;
 import org.apache.kafka.streams.query.StateQueryResult;
 import org.apache.kafka.streams.state.HostInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a main method's {@code KafkaStreams} object does. Each public method implements the method of {@link
  * KafkaStreams} with the same signature; see {@link SubstituteClasses}. Thread-safe.
  */
 public final class StreamsClient {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamsClient.class);
 
     private final MainProgram program;
     private final ClientTopology topology;
@@ -59,6 +65,10 @@ public final class StreamsClient {
     private final Application application;
     private final Optional<String> endpoint;
 
+    /** The substitute class has a field for each public one. Frameworks read them by reflection. */
+    public final StreamsConfig applicationConfigs;
+
+    public final TopologyMetadata topologyMetadata;
     /** Known from {@link #start} on. */
     private volatile boolean isMillrace;
 
@@ -66,9 +76,13 @@ public final class StreamsClient {
         this.program = program;
         this.topology = new ClientTopology(program, arguments);
         this.settings = topology.settings().effective();
-        // Invalid settings fail the constructor, as in Kafka Streams.
-        this.endpoint = Optional.of(
-                        new StreamsConfig(settings.properties()).getString(StreamsConfig.APPLICATION_SERVER_CONFIG))
+        // Invalid settings and an invalid or empty topology fail the constructor, as in Kafka Streams.
+        this.applicationConfigs = settings.config();
+        this.topologyMetadata = new TopologyMetadata(topology.builder(), applicationConfigs);
+        topologyMetadata.setLog(new LogContext("application " + settings.job() + ": "));
+        topologyMetadata.buildAndRewriteTopology();
+        topologyMetadata.numStreamThreads(applicationConfigs);
+        this.endpoint = Optional.of(applicationConfigs.getString(StreamsConfig.APPLICATION_SERVER_CONFIG))
                 .filter(address -> !address.isBlank());
         endpoint.ifPresent(HostInfo::buildFromEndpoint);
         this.lifecycle = program.open(settings.job());
@@ -86,7 +100,15 @@ public final class StreamsClient {
         }
     }
 
-    private void requireRunning() {
+    public boolean isRunningOrRebalancing() {
+        return state().isRunningOrRebalancing();
+    }
+
+    public boolean hasStartedOrFinishedShuttingDown() {
+        return state().hasStartedOrFinishedShuttingDown();
+    }
+
+    public void validateIsRunningOrRebalancing() {
         State state = state();
         if (state.hasNotStarted()) {
             throw new StreamsNotStartedException("KafkaStreams has not been started; call start() first");
@@ -198,16 +220,19 @@ public final class StreamsClient {
         return streams.isPresent() ? call.apply(streams.get()) : otherwise.get();
     }
 
-    private void requireStock(String method) {
+    /** An empty result is how Kafka Streams says that it has not changed its threads. */
+    private Optional<String> changeThreads(Function<KafkaStreams, Optional<String>> change) {
         if (isMillrace) {
-            throw new UnsupportedOperationException("KafkaStreams." + method + " is not supported on Millrace's engine;"
-                    + " give the job the setting engine=kafka-streams");
+            LOG.warn(
+                    "application {} cannot add or remove a thread on Millrace's engine; give the job the setting"
+                            + " engine=kafka-streams",
+                    settings.job());
         }
+        return delegate(change, Optional::empty);
     }
 
     public Optional<String> addStreamThread() {
-        requireStock("addStreamThread");
-        return delegate(KafkaStreams::addStreamThread, Optional::empty);
+        return changeThreads(KafkaStreams::addStreamThread);
     }
 
     public Optional<String> removeStreamThread() {
@@ -215,12 +240,15 @@ public final class StreamsClient {
     }
 
     public Optional<String> removeStreamThread(Duration timeout) {
-        requireStock("removeStreamThread");
-        return delegate(streams -> streams.removeStreamThread(timeout), Optional::empty);
+        return changeThreads(streams -> streams.removeStreamThread(timeout));
     }
 
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
-        requireStock("clientInstanceIds");
+        if (isMillrace) {
+            throw new UnsupportedOperationException(
+                    "KafkaStreams.clientInstanceIds is not supported on Millrace's engine;"
+                            + " give the job the setting engine=kafka-streams");
+        }
         return stock().orElseThrow(() -> new IllegalStateException("KafkaStreams is not running (" + state() + ")."))
                 .clientInstanceIds(timeout);
     }
@@ -250,13 +278,13 @@ public final class StreamsClient {
     }
 
     public Collection<StreamsMetadata> metadataForAllStreamsClients() {
-        requireRunning();
+        validateIsRunningOrRebalancing();
         return delegate(
                 KafkaStreams::metadataForAllStreamsClients, () -> assignment().all());
     }
 
     public Collection<StreamsMetadata> streamsMetadataForStore(String store) {
-        requireRunning();
+        validateIsRunningOrRebalancing();
         Objects.requireNonNull(store, "storeName cannot be null");
         return delegate(
                 streams -> streams.streamsMetadataForStore(store),
@@ -269,7 +297,7 @@ public final class StreamsClient {
     }
 
     public <K> KeyQueryMetadata queryMetadataForKey(String store, K key, StreamPartitioner<? super K, ?> partitioner) {
-        requireRunning();
+        validateIsRunningOrRebalancing();
         Objects.requireNonNull(store, "storeName can't be null");
         Objects.requireNonNull(key, "key can't be null");
         Objects.requireNonNull(partitioner, "partitioner can't be null");
@@ -286,7 +314,7 @@ public final class StreamsClient {
     }
 
     public <T> T store(StoreQueryParameters<T> parameters) {
-        requireRunning();
+        validateIsRunningOrRebalancing();
         requireStore(parameters.storeName());
         return InteractiveQueries.store(parameters, () -> partitions(parameters));
     }
@@ -308,10 +336,10 @@ public final class StreamsClient {
 
     public <R> StateQueryResult<R> query(StateQueryRequest<R> request) {
         requireStore(request.getStoreName());
-        if (state().hasStartedOrFinishedShuttingDown()) {
+        if (hasStartedOrFinishedShuttingDown()) {
             throw new StreamsStoppedException("KafkaStreams has been stopped (" + state() + ").");
         }
-        requireRunning();
+        validateIsRunningOrRebalancing();
         return delegate(
                 streams -> streams.query(request),
                 () -> InteractiveQueries.query(

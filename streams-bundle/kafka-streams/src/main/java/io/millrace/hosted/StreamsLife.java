@@ -2,11 +2,13 @@ package io.millrace.hosted;
 
 import io.millrace.api.cluster.Cluster.Subscription;
 import io.millrace.api.job.ProgramLife;
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.hosted.task.Failure;
 import io.millrace.streams.heap.HeapGuard;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +34,7 @@ final class StreamsLife implements ProgramLife {
     private final KafkaStreams streams;
     private final ClassLoader loader;
     private final StreamsFigures figures;
+    private final StreamThreads threads;
     private final StoreQuery query;
     private final Subscription losses;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -43,15 +46,16 @@ final class StreamsLife implements ProgramLife {
         this.streams = streams;
         this.loader = loader;
         this.figures = new StreamsFigures(streams);
+        this.threads = new StreamThreads(streams);
         this.query = new StoreQuery(streams);
     }
 
     /** To be called in the plugin's scope. */
-    static StreamsLife begin(Settings settings, Topology topology, ProgramCode code, LocalLogs logs, ClusterInstances instances) {
-        Properties properties = settings.properties();
+    static StreamsLife begin(Settings settings, long maxTimeoutMs, Topology topology, ProgramCode code, LocalLogs logs, ClusterInstances instances) {
+        Properties properties = settings.forTransactions(maxTimeoutMs);
         instances.configure(settings.job(), properties);
         KafkaClientSupplier clients = code.clientSupplier().orElseGet(() -> properties.containsKey(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG)
-                ? new StreamsConfig(properties).getKafkaClientSupplier() : new InProcessClientSupplier(logs, settings.job(), instances));
+                ? new StreamsConfig(properties).getKafkaClientSupplier() : new InProcessClientSupplier(logs, settings, instances));
         KafkaStreams streams = new KafkaStreams(topology, properties, clients, GuardedTime.ofCurrentJob());
         StreamsLife life = new StreamsLife(settings.job(), streams, code.loader(), instances.onNodeLoss(() -> EarlierLife.endAll(settings, instances)));
         streams.setUncaughtExceptionHandler(e -> {
@@ -101,6 +105,11 @@ final class StreamsLife implements ProgramLife {
     @Override
     public Figures figures() {
         return figures.now();
+    }
+
+    @Override
+    public List<ThreadProgress> threads() {
+        return threads.progress();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.hosted;
 
 import static java.lang.classfile.ClassFile.ACC_FINAL;
 import static java.lang.classfile.ClassFile.ACC_PRIVATE;
+import static java.lang.classfile.ClassFile.ACC_PROTECTED;
 import static java.lang.classfile.ClassFile.ACC_PUBLIC;
 import static java.lang.classfile.ClassFile.ACC_SUPER;
 import static java.lang.constant.ConstantDescs.CD_Object;
@@ -17,6 +18,7 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -38,6 +40,8 @@ final class SubstituteClasses {
     private static final ClassDesc STREAMS = desc(KafkaStreams.class);
     private static final ClassDesc CLIENT = desc(StreamsClient.class);
     private static final String CLIENT_FIELD = "client";
+    private static final Set<String> PROTECTED_METHODS =
+            Set.of("isRunningOrRebalancing", "hasStartedOrFinishedShuttingDown", "validateIsRunningOrRebalancing");
 
     /** Class files by class name. */
     static final Map<String, byte[]> ALL = Map.of(KafkaStreams.class.getName(), streams(), OLD_METADATA, oldMetadata());
@@ -57,6 +61,9 @@ final class SubstituteClasses {
             type.withFlags(ACC_PUBLIC | ACC_SUPER)
                     .withInterfaceSymbols(desc(AutoCloseable.class))
                     .withField(CLIENT_FIELD, CLIENT, ACC_PRIVATE | ACC_FINAL);
+            for (Field field : StreamsClient.class.getFields()) {
+                type.withField(field.getName(), desc(field.getType()), ACC_PROTECTED | ACC_FINAL);
+            }
             for (Constructor<?> constructor : KafkaStreams.class.getConstructors()) {
                 addConstructor(type, desc(void.class, constructor.getParameterTypes()));
             }
@@ -77,8 +84,15 @@ final class SubstituteClasses {
             }
             code.invokestatic(desc(ProgramCalls.class), "newStreams", desc(Object.class, Object[].class))
                     .checkcast(CLIENT)
-                    .putfield(STREAMS, CLIENT_FIELD, CLIENT)
-                    .return_();
+                    .putfield(STREAMS, CLIENT_FIELD, CLIENT);
+            for (Field field : StreamsClient.class.getFields()) {
+                code.aload(0)
+                        .dup()
+                        .getfield(STREAMS, CLIENT_FIELD, CLIENT)
+                        .getfield(CLIENT, field.getName(), desc(field.getType()))
+                        .putfield(STREAMS, field.getName(), desc(field.getType()));
+            }
+            code.return_();
         });
     }
 
@@ -86,7 +100,7 @@ final class SubstituteClasses {
         type.withMethodBody(
                 name,
                 signature,
-                ACC_PUBLIC,
+                PROTECTED_METHODS.contains(name) ? ACC_PROTECTED : ACC_PUBLIC,
                 code -> loadArguments(code.aload(0).getfield(STREAMS, CLIENT_FIELD, CLIENT), signature)
                         .invokevirtual(CLIENT, name, signature)
                         .return_(TypeKind.from(signature.returnType())));

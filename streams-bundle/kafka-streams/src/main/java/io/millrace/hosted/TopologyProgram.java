@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,6 +35,7 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
+import org.apache.kafka.streams.processor.internals.TopologyMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +72,7 @@ final class TopologyProgram implements FlowProgram {
     }
 
     private Flow flow(Settings own) {
-        return new TopologyFlow(new StreamsConfig(own.properties()), shape.builder(), shape.kept(), room, new Lives(own));
+        return new TopologyFlow(own.config(), shape.builder(), shape.kept(), room, new Lives(own));
     }
 
     /** What the platform's engine asks for each life. */
@@ -101,7 +103,7 @@ final class TopologyProgram implements FlowProgram {
         @Override
         public InternalTopologyBuilder builder() {
             try {
-                return Shape.builder(code.topology()).rewriteTopology(new StreamsConfig(settings.properties()));
+                return Shape.builder(code.topology()).rewriteTopology(settings.config());
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(Failure.line(e), e);
             }
@@ -133,7 +135,11 @@ final class TopologyProgram implements FlowProgram {
         if (!changes.ignored().isEmpty()) {
             LOG.warn("job {}: ignoring the program's values for {}, because Millrace manages these settings", changes.effective().job(), changes.ignored());
         }
-        return new TopologyProgram(code, changes, Shape.of(topology, new StreamsConfig(changes.effective().properties())), logs, instances, room);
+        StreamsConfig config = changes.effective().config();
+        Shape shape = Shape.of(topology, config);
+        // Throws for a topology without sources.
+        new TopologyMetadata(shape.builder(), config).numStreamThreads(config);
+        return new TopologyProgram(code, changes, shape, logs, instances, room);
     }
 
     /** @param given what the class is given each time */
@@ -259,13 +265,20 @@ final class TopologyProgram implements FlowProgram {
 
     @Override
     public ProgramLife start() {
+        return start(OptionalLong.empty());
+    }
+
+    @Override
+    public ProgramLife start(OptionalLong maxTransactionMillis) {
+        long maxTimeoutMs = changes.asksForTransactions() ? TransactionSettings.DEFAULT_TIMEOUT_MS
+                : maxTransactionMillis.orElse(TransactionSettings.DEFAULT_TIMEOUT_MS);
         try (var _ = PluginScope.of(code.loader())) {
             if (logs.get().partitions(EarlierLife.checkpointTopic(settings.job())).isPresent()) {
                 // Millrace's engine ran it last. Its files may have uncommitted changes, and no changelog offsets.
                 settings.forget();
             }
             EarlierLife.endAll(settings, instances);
-            return StreamsLife.begin(settings, code.topology(), code, logs.get(), instances);
+            return StreamsLife.begin(settings, maxTimeoutMs, code.topology(), code, logs.get(), instances);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(Failure.line(e), e);
         }

@@ -81,6 +81,7 @@ class DecidingTest {
         "io.millrace.streams.heap.HeapPolicy",
         "io.millrace.streams.job.CommitPace",
         "io.millrace.streams.job.RestartBudget",
+        "io.millrace.streams.job.StallDetector",
         "io.millrace.streams.shard.ShardAssignor",
         "io.millrace.streams.plan.PlanBuilder",
         "io.millrace.streams.task.PlannedTask"})

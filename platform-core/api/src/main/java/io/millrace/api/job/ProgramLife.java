@@ -1,6 +1,7 @@
 package io.millrace.api.job;
 
 import io.millrace.api.http.HttpError;
+import java.util.List;
 import java.util.Optional;
 
 /** A program from one start to its end. Thread-safe. */
@@ -17,6 +18,11 @@ public interface ProgramLife extends AutoCloseable {
     boolean hasProved();
 
     Figures figures();
+
+    /** Of the threads that are processing. Does not block, even if one of them is stuck. */
+    default List<ThreadProgress> threads() {
+        return List.of();
+    }
 
     /**
      * Looks a key up in the program's state. May block.

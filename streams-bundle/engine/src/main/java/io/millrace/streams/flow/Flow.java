@@ -1,5 +1,6 @@
 package io.millrace.streams.flow;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -61,6 +62,16 @@ public interface Flow {
      */
     default boolean isToProve() {
         return false;
+    }
+
+    /** Returns whether its tasks may now leave input unprocessed on purpose, as when they wait for other tasks. */
+    default boolean holdsBackInput() {
+        return true;
+    }
+
+    /** Returns how long one record may take before its transaction times out. */
+    default Duration maxProcessingTime() {
+        return Duration.ofMinutes(1);
     }
 
     /** Returns the names of the stores that {@link Task#ask} can query. */

@@ -1,8 +1,10 @@
 package io.millrace.streams.flow;
 
 import io.millrace.api.job.Program;
+import io.millrace.api.job.ProgramLife;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** A program written for another engine, such as Kafka Streams, that Millrace's engine may be able to run. */
@@ -21,6 +23,15 @@ public interface FlowProgram extends Program {
      */
     default Flow flow(int number) {
         return flow().orElseThrow();
+    }
+
+    /**
+     * As {@link #start()}.
+     *
+     * @param maxTransactionMillis the brokers' {@code transaction.max.timeout.ms}; empty if the job may not read it
+     */
+    default ProgramLife start(OptionalLong maxTransactionMillis) {
+        return start();
     }
 
     /** Returns the job's config with the changes that the program made to it. */

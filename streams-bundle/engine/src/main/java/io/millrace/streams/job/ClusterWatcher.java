@@ -18,12 +18,14 @@ final class ClusterWatcher implements AutoCloseable {
     private final ShardPlacement placement;
     private final Semaphore changes = new Semaphore(0);
     private final Cluster.Subscription subscription;
+    private final StallMonitor stalls;
     private volatile boolean closed;
 
     private ClusterWatcher(Cluster cluster, Jobs jobs, RestJobRegistry restJobs, ShardPlacement placement) {
         this.jobs = jobs;
         this.restJobs = restJobs;
         this.placement = placement;
+        this.stalls = StallMonitor.start(jobs, cluster, placement::nodeId);
         this.subscription = cluster.onChange(changes::release);
         placement.onReadinessChange(changes::release);
     }
@@ -67,6 +69,7 @@ final class ClusterWatcher implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        stalls.close();
         subscription.close();
         changes.release();
     }

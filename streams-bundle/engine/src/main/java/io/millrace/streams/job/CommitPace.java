@@ -1,5 +1,6 @@
 package io.millrace.streams.job;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,7 +15,6 @@ final class CommitPace {
     /** For handing on aggregates, which waits for the commit and cannot be cut short. */
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long SLACK_MILLIS = 60_000;
 
     /** With a backlog, a transaction lasts this many times as long as the last commit waited for the broker, but no longer than the limit. */
     private static final int BACKLOG_FACTOR = 10;
@@ -40,17 +40,17 @@ final class CommitPace {
     }
 
     /**
-     * What the broker is told that a transaction may take: the interval, and a minute for a function that is slow, and for the commit itself.
+     * What the broker is told that a transaction may take: the interval, and {@code slack} for a function that is slow, and for the commit itself.
      *
      * @param longest what the broker allows
      * @throws IllegalStateException if the interval is longer
      */
-    static long transactionMillis(long intervalMillis, long longest) {
+    static long transactionMillis(long intervalMillis, Duration slack, long longest) {
         if (intervalMillis >= longest) {
             throw new IllegalStateException("commit.interval.ms is " + intervalMillis + ", but the node's transaction.max.timeout.ms aborts transactions after "
                     + longest + " ms; lower commit.interval.ms or raise transaction.max.timeout.ms");
         }
-        return Math.min(longest, intervalMillis + SLACK_MILLIS);
+        return Math.min(longest, intervalMillis + slack.toMillis());
     }
 
     int stride() {

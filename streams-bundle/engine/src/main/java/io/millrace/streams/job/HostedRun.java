@@ -5,15 +5,25 @@ import io.millrace.api.http.HttpError;
 import io.millrace.api.job.Program;
 import io.millrace.api.job.ProgramLife;
 import io.millrace.api.job.ProgramLife.Figures;
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
+import io.millrace.streams.flow.FlowProgram;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A run of a program that a {@link io.millrace.api.job.ProgramHost} has defined. */
 final class HostedRun extends Run {
 
+    private static final Logger LOG = LoggerFactory.getLogger(HostedRun.class);
+
     private final Program program;
+    private final Broker broker;
     private final LocalLogs logs;
     private final EngineHandover handover;
     private volatile ProgramLife life;
@@ -23,6 +33,7 @@ final class HostedRun extends Run {
     HostedRun(JobSpec spec, Program program, Broker broker, LocalLogs logs, JobCounters counters) {
         super(spec, counters);
         this.program = program;
+        this.broker = broker;
         this.logs = logs;
         this.handover = new EngineHandover(spec.name(), broker, logs);
     }
@@ -38,7 +49,7 @@ final class HostedRun extends Run {
             if (isStopping()) {
                 return Optional.empty();
             }
-            try (ProgramLife begun = program.start()) {
+            try (ProgramLife begun = program instanceof FlowProgram flow ? flow.start(maxTransactionMillis()) : program.start()) {
                 life = begun;
                 return observe(begun);
             }
@@ -48,6 +59,15 @@ final class HostedRun extends Run {
             life = null;
             figures = Figures.NONE;
             rate = 0;
+        }
+    }
+
+    private OptionalLong maxTransactionMillis() throws InterruptedException {
+        try (InternalTopics admin = new InternalTopics(broker.clientSettings("Job:" + spec.name()), spec.name())) {
+            return OptionalLong.of(admin.longestTransaction(broker.isForeign() ? OptionalInt.empty() : OptionalInt.of(broker.nodeId())));
+        } catch (RuntimeException e) {
+            LOG.warn("job {}: {}; its transactions time out after 10 s unless it sets transaction.timeout.ms", spec.name(), message(e));
+            return OptionalLong.empty();
         }
     }
 
@@ -130,6 +150,11 @@ final class HostedRun extends Run {
     @Override
     double rate() {
         return rate;
+    }
+
+    @Override
+    List<ThreadProgress> threads() {
+        return life().map(ProgramLife::threads).orElse(List.of());
     }
 
     @Override

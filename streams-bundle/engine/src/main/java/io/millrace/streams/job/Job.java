@@ -16,6 +16,8 @@ final class Job {
     private final Function<Throwable, Recovery> recovery;
     private volatile Run run;
     private volatile Plugin plugin;
+    /** Why it makes no progress, on this node or another; else null. */
+    private volatile String stall;
     private volatile Run.Status idle = new Run.Status(JobState.STARTING, "");
 
     Job(JobSpec spec, boolean fromFile) {
@@ -55,6 +57,7 @@ final class Job {
 
     void idle(JobState state, String detail) {
         idle = new Run.Status(state, detail);
+        stall = null;
         run = null;
         plugin = null;
     }
@@ -86,9 +89,18 @@ final class Job {
         return plugin;
     }
 
+    void setStall(String description) {
+        stall = description;
+    }
+
+    boolean isStalled() {
+        return stall != null;
+    }
+
     Run.Status status() {
         Run now = run;
         Run.Status status = now == null ? idle : now.status();
-        return new Run.Status(status.state(), secrets.mask(status.detail()));
+        String why = stall;
+        return new Run.Status(status.state(), why == null || status.state() == JobState.FAILED ? secrets.mask(status.detail()) : why);
     }
 }

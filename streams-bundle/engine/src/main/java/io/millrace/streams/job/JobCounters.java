@@ -14,6 +14,8 @@ final class JobCounters {
     private final LongAdder late = new LongAdder();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder restarts = new LongAdder();
+    private final LongAdder failures = new LongAdder();
+    private volatile String lastFailure = "";
     private final Distribution commitTimes = new Distribution();
     private final Distribution commitRecords = new Distribution();
 
@@ -31,6 +33,19 @@ final class JobCounters {
 
     void restarted() {
         restarts.increment();
+    }
+
+    void failed(String message) {
+        lastFailure = message;
+        failures.increment();
+    }
+
+    long failures() {
+        return failures.sum();
+    }
+
+    String lastFailure() {
+        return lastFailure;
     }
 
     long processed() {

@@ -2,6 +2,7 @@ package io.millrace.streams.job;
 
 import io.millrace.api.broker.Broker;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Flow;
@@ -66,7 +67,7 @@ final class JobRun extends Run {
         this.commitMillis = number(spec, "commit.interval.ms", 100, 1, 60_000);
     }
 
-    private static long number(JobSpec spec, String key, long otherwise, long least, long most) {
+    static long number(JobSpec spec, String key, long otherwise, long least, long most) {
         String value = spec.config().getOrDefault(key, Long.toString(otherwise));
         try {
             long number = Long.parseLong(value);
@@ -127,7 +128,7 @@ final class JobRun extends Run {
             status = new Status(JobState.STARTING, status.detail());
             long longest = admin.longestTransaction(broker.isForeign() ? OptionalInt.empty() : OptionalInt.of(broker.nodeId()));
             Workers.Pace pace = new Workers.Pace(threads, commitMillis, !spec.config().containsKey("commit.interval.ms"),
-                    CommitPace.transactionMillis(commitMillis, longest));
+                    CommitPace.transactionMillis(commitMillis, flow.maxProcessingTime(), longest));
             made = Workers.share(new JobStart(spec.name(), topics.flow(), share, hasRivals, topics, logs, this::isStopping), client, admin, pace, counters,
                     checkpoints);
             tasks = made.tasks();
@@ -304,6 +305,11 @@ final class JobRun extends Run {
     @Override
     double rate() {
         return rate;
+    }
+
+    @Override
+    List<ThreadProgress> threads() {
+        return workers.threads(spec.name() + "/" + share.number(), flow.holdsBackInput(), commitMillis);
     }
 
     @Override

@@ -339,8 +339,8 @@ final class Jobs implements PluginHost, HealthCheck {
     @Override
     public List<Finding> findings() {
         return jobs.values().stream().map(job -> new Finding("job", job.spec().name(), switch (job.status().state()) {
-            case RUNNING, ELSEWHERE -> State.OK;
-            case STARTING, RESTORING, WAITING -> State.STARTING;
+            case RUNNING, ELSEWHERE -> job.isStalled() ? State.DEGRADED : State.OK;
+            case STARTING, RESTORING, WAITING -> job.isStalled() ? State.DEGRADED : State.STARTING;
             case RESTARTING, STOPPED -> State.DEGRADED;
             case FAILED -> State.FAILED;
         }, job.status().detail())).toList();

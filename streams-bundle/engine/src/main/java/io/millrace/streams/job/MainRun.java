@@ -2,6 +2,7 @@ package io.millrace.streams.job;
 
 import io.millrace.api.http.HttpError;
 import io.millrace.api.job.ProgramLife;
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.streams.flow.Application;
@@ -220,6 +221,11 @@ final class MainRun extends Run {
     @Override
     double rate() {
         return runs().stream().mapToDouble(Run::rate).sum();
+    }
+
+    @Override
+    List<ThreadProgress> threads() {
+        return runs().stream().flatMap(run -> run.threads().stream()).toList();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.streams.job;
 
 import io.millrace.api.http.HttpError;
 import io.millrace.api.job.ProgramLife;
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.Application.Recovery;
 import io.millrace.streams.flow.FlowHost;
@@ -122,6 +123,8 @@ abstract class Run implements LocalInstance {
 
     abstract Worker.Progress progress();
 
+    abstract List<ThreadProgress> threads();
+
     void start() {
         watch = Thread.ofVirtual().name("job-" + spec.name()).unstarted(this::watch);
         // Not the plugin's loader, which the starting thread may have, and which would outlive the plugin here.
@@ -216,6 +219,7 @@ abstract class Run implements LocalInstance {
                     LOG.info("job {} stopped without a final commit, and will reprocess the uncommitted records at its next start: {}", spec.name(), message);
                     continue;
                 }
+                counters.failed(message);
                 boolean permanent = outOfMemory || failure.get() instanceof UnfitStateException || failure.get() instanceof UnrecoverableException;
                 Optional<Duration> pause = permanent ? Optional.empty() : switch (recovery.apply(failure.get())) {
                     case BACK_OFF -> budget.failed(System.nanoTime());

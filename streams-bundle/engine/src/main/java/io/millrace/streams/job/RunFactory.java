@@ -88,6 +88,11 @@ record RunFactory(
     /** @param mode how this node runs jobs */
     Run create(Job job, Plugin plugin, Map<String, String> provided, ShardPlacement.Mode mode) throws PluginException {
         JobSpec spec = job.spec();
+        try {
+            StallMonitor.timeoutMillis(spec);
+        } catch (IllegalArgumentException e) {
+            throw new PluginException(e.getMessage(), e);
+        }
         if (spec.main().isPresent()) {
             JobPrincipal principal = new JobPrincipal(spec.name());
             RunFactory bound = new RunFactory(

@@ -76,7 +76,7 @@ final class ShardPlacement {
         this.id = id;
     }
 
-    private int nodeId() {
+    int nodeId() {
         int current = id.getAsInt();
         return lastNodeId.updateAndGet(previous -> current < 0 ? previous : current);
     }

@@ -1,6 +1,7 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.http.HttpError;
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.RunningTask;
@@ -231,6 +232,11 @@ final class ShardedRun extends Run {
     @Override
     double rate() {
         return shards.values().stream().mapToDouble(Run::rate).sum();
+    }
+
+    @Override
+    List<ThreadProgress> threads() {
+        return shards.values().stream().flatMap(run -> run.threads().stream()).toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.streams.job;
 
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.streams.flow.InputPartition;
@@ -56,6 +57,10 @@ final class Worker {
     private final TaskCalls calls = new TaskCalls(signals::release);
     private volatile boolean stopping;
     private volatile boolean leaving;
+    /** Set while it processes. */
+    private volatile Thread thread;
+    /** When a task last had its turn. */
+    private volatile long turnAt;
     private volatile Progress progress = Progress.NONE;
 
     /**
@@ -104,12 +109,15 @@ final class Worker {
                 }
             }
             feeders.forEach(feeder -> feeder.start(job));
+            turnAt = System.nanoTime();
+            thread = Thread.currentThread();
             loop();
         } catch (OutOfMemoryError e) {
             // Stopping the feeders needs memory, and until then they keep the tasks reachable.
             HeapGuard.get().onFailure(e);
             throw e;
         } finally {
+            thread = null;
             for (Feeder feeder : feeders) {
                 feeder.stop();
             }
@@ -220,6 +228,7 @@ final class Worker {
     /** Commits between any two records, if it is time to. @return how many it processed */
     private int turn(Task task) {
         long began = System.nanoTime();
+        turnAt = began;
         long before = began;
         int done = 0;
         if (task.tick(System.currentTimeMillis())) {
@@ -332,6 +341,22 @@ final class Worker {
 
     void close() {
         transactions.close();
+    }
+
+    /** Empty unless it is processing. Thread-safe. @param prefix makes the names of its partitions unique in the job */
+    Optional<ThreadProgress> thread(String prefix, boolean holdsBackInput, long commitMillis) {
+        Thread running = thread;
+        if (running == null) {
+            return Optional.empty();
+        }
+        Progress now = progress;
+        Map<String, Long> offsets = new HashMap<>();
+        for (Feeder feeder : feeders) {
+            TopicPartition partition = new TopicPartition(feeder.input().topic(), feeder.input().partition());
+            offsets.put(prefix + "/" + partition, now.committed().getOrDefault(partition, -1L));
+        }
+        return Optional.of(new ThreadProgress(offsets, !holdsBackInput && now.lag() > 0, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - turnAt),
+                commitMillis, () -> List.of(running.getStackTrace())));
     }
 
     Progress progress() {

@@ -1,5 +1,6 @@
 package io.millrace.streams.job;
 
+import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.flow.Part;
 import io.millrace.streams.flow.RunningTask;
@@ -182,6 +183,11 @@ final class Workers implements AutoCloseable {
     /** Of all together. */
     Worker.Progress progress() {
         return Worker.Progress.of(workers.stream().map(Worker::progress).toList());
+    }
+
+    /** @see Worker#thread */
+    List<ThreadProgress> threads(String prefix, boolean holdsBackInput, long commitMillis) {
+        return workers.stream().flatMap(worker -> worker.thread(prefix, holdsBackInput, commitMillis).stream()).toList();
     }
 
     /** At a commit each; returns at once. */

@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -105,10 +106,10 @@ class CommitPaceTest {
     @Test
     void aTransactionLastsLongerThanTheIntervalOrTheIntervalIsRefused() {
         for (long interval : new long[] {1, 100, 15_000, 60_000}) {
-            assertThat(CommitPace.transactionMillis(interval, 900_000)).isEqualTo(interval + 60_000);
+            assertThat(CommitPace.transactionMillis(interval, Duration.ofMinutes(1), 900_000)).isEqualTo(interval + 60_000);
         }
-        assertThat(CommitPace.transactionMillis(100, 15_000)).isEqualTo(15_000);
-        assertThatThrownBy(() -> CommitPace.transactionMillis(15_000, 15_000)).hasMessageContaining("commit.interval.ms is 15000")
+        assertThat(CommitPace.transactionMillis(100, Duration.ofMinutes(1), 15_000)).isEqualTo(15_000);
+        assertThatThrownBy(() -> CommitPace.transactionMillis(15_000, Duration.ofMinutes(1), 15_000)).hasMessageContaining("commit.interval.ms is 15000")
                 .hasMessageContaining("transaction.max.timeout.ms");
     }
 

@@ -8,6 +8,7 @@ import io.millrace.streams.flow.Kept;
 import io.millrace.streams.flow.Layout;
 import io.millrace.streams.flow.Part;
 import io.millrace.streams.flow.Tasks;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -203,6 +204,17 @@ public final class TopologyFlow implements Flow {
     @Override
     public boolean isToProve() {
         return true;
+    }
+
+    @Override
+    public boolean holdsBackInput() {
+        return source.isPaused();
+    }
+
+    /** The default {@code max.poll.interval.ms}, which is the limit in Kafka Streams. */
+    @Override
+    public Duration maxProcessingTime() {
+        return Duration.ofMinutes(5);
     }
 
     @Override

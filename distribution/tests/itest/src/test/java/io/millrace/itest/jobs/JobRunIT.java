@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.itest.programs.AtLeastOnceApp;
 import io.millrace.itest.programs.SmallApps;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
@@ -14,12 +15,16 @@ import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.Result;
 import io.millrace.testing.Suite;
 import java.net.ConnectException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionListing;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +101,104 @@ class JobRunIT {
                 .containsSubsequence("REBALANCING", "RUNNING", "PENDING_SHUTDOWN", "NOT_RUNNING")
                 .contains("closed: true");
         assertThatThrownBy(() -> call(port, "/release")).isInstanceOf(ConnectException.class);
+    }
+
+    /** Runs {@link AtLeastOnceApp} on a topic of the job's name, which gets these values first. */
+    private static Result runAtLeastOnce(String name, List<String> values, String... options) throws Exception {
+        new CountingAppJob(directory, name)
+                .produce(
+                        client(), values.stream().map(value -> "key 1 " + value).toArray(String[]::new));
+        Path jar = directory.resolve("at-least-once.jar");
+        if (!Files.exists(jar)) {
+            PluginFile.of(AtLeastOnceApp.class).writeTo(jar);
+        }
+        Path env = Files.write(
+                directory.resolve("env"), List.of("DB_PASS=s3cret-1", "REPAIRED=" + directory.resolve("repaired")));
+        return command(Stream.concat(
+                        Stream.of(
+                                "job",
+                                "run",
+                                jar.toString(),
+                                "--name",
+                                name,
+                                "--env-file",
+                                env.toString(),
+                                "--env",
+                                "TOPIC=" + name),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"engine=millrace", "acks=1"})
+    void aProgramForAtLeastOnceKeepsItsTimeItsHandlerAndItsVariables(String setting) throws Exception {
+        String name = setting.replace('=', '-');
+        runAtLeastOnce(name, List.of("DB_PASS", "large", "COLOUR", "reflect"), setting, "--env", "COLOUR=red");
+
+        assertThat(CommittedValues.await(node.bootstrap(), name + "-out", 3))
+                .containsExactly("s3cret-1", "red", "[" + name + "] " + name + " 7");
+        assertThat(node.get("/jobs").toString())
+                .contains("\"COLOUR\":\"red\"", "\"DB_PASS\":\"[hidden]\"")
+                .doesNotContain("s3cret");
+        try (Admin admin = Admin.create(client())) {
+            List<String> ids = admin.listTransactions().all().get().stream()
+                    .map(TransactionListing::transactionalId)
+                    .filter(id -> id.startsWith(name))
+                    .toList();
+            // The default max.poll.interval.ms, and the commit interval.
+            assertThat(admin.describeTransactions(ids).all().get().values())
+                    .extracting(TransactionDescription::transactionTimeoutMs)
+                    .containsOnly(300_100L);
+        }
+        node.send("DELETE", "/jobs/" + name, null);
+    }
+
+    @Test
+    void anEmptyTopologyFailsTheConstructor() throws Exception {
+        Result result = runAtLeastOnce("empty", List.of(), "--env", "MISWIRED=");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("TopologyException", "must subscribe to at least one source topic");
+        node.send("DELETE", "/jobs/empty", null);
+    }
+
+    @Test
+    void aJobWithoutProgressIsAFindingUntilItRecoversAndAnIdleJobIsNot() throws Exception {
+        List<String> jobs = new ArrayList<>();
+        for (String value : List.of("untimed", "block", "throw")) {
+            for (String engine : List.of("kafka-streams", "millrace")) {
+                jobs.add(value + "-" + engine);
+                runAtLeastOnce(jobs.getLast(), List.of("first", value), "engine=" + engine, "stall.timeout.ms=5000");
+            }
+        }
+
+        for (String job : jobs.subList(2, jobs.size())) {
+            String cause = job.startsWith("block")
+                    ? "a step is stuck in .*" + AtLeastOnceApp.class.getName() + ".process:.*"
+                    : "it keeps failing .*cannot log in with \\[hidden].*";
+            await(
+                    () -> node.get("/jobs/" + job).path("detail").asText(),
+                    detail -> detail.matches("no progress for more than 5 s: " + cause));
+        }
+        await(() -> findings(jobs), List.of("OK", "OK", "DEGRADED", "DEGRADED", "DEGRADED", "DEGRADED")::equals);
+        Result status = Millrace.command(TIMEOUT, "status", "--url", node.url());
+        assertThat(status.exitCode()).isEqualTo(3);
+        assertThat(status.output()).contains("block-millrace", "a step is stuck");
+
+        Files.createFile(directory.resolve("repaired"));
+        await(() -> findings(jobs), states -> states.stream().allMatch("OK"::equals));
+        for (String job : jobs) {
+            node.send("DELETE", "/jobs/" + job, null);
+        }
+    }
+
+    private static List<String> findings(List<String> jobs) throws Exception {
+        Map<String, String> states = new HashMap<>();
+        node.get("/status")
+                .path("health")
+                .forEach(finding -> states.put(
+                        finding.path("name").asText(), finding.path("state").asText()));
+        return jobs.stream().map(states::get).toList();
     }
 
     @Tag(Suite.COMPAT)
@@ -383,6 +486,8 @@ class JobRunIT {
                 .contains("[javax.net.ssl.trustStore] apply to the whole JVM");
         assertThat(runSmall("wrong", "bootstrap.servers=unused.invalid:1").output())
                 .contains("Millrace manages", "bootstrap.servers");
+        assertThat(runSmall("wrong", "--env", "TZ=Pacific/Chatham").output()).contains("[TZ] apply to the whole JVM");
+        assertThat(runSmall("wrong", "stall.timeout.ms=soon").output()).contains("stall.timeout.ms is \"soon\"");
         assertThat(runSmall("wrong", "stray").output()).contains("put the program's arguments after --");
         assertThatThrownBy(() -> node.send("POST", "/jobs", "{\"name\": \"other\", \"plugin\": \"small\"}"))
                 .hasMessageContaining("POST /jobs/other/run");
