@@ -1,6 +1,7 @@
 package io.millrace.proxy;
 
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.OtherNodes;
 import io.millrace.caller.CallerSchemas;
 import io.millrace.caller.LazyResource;
 import io.millrace.caller.NodeBroker;
@@ -12,8 +13,9 @@ import org.osgi.framework.BundleContext;
 /** Registers the REST proxy, which is created on its first request. */
 public final class Activator implements BundleActivator {
 
-    private final LazyResource proxy =
-            new LazyResource(Set.of("v3", "topics", "consumers", "brokers"), Set.of(), () -> RestProxy.ROUTES);
+    private final LazyResource proxy = new LazyResource(
+            Set.of("v3", "topics", "consumers", "brokers", "queues"), Set.of(), () -> RestProxy.ROUTES);
+    private final HttpQueues queues = new HttpQueues(Runtime.getRuntime().maxMemory());
     private NodeBroker broker;
 
     @Override
@@ -24,13 +26,18 @@ public final class Activator implements BundleActivator {
                 broker::access,
                 true,
                 broker::clients,
-                clients -> new RestProxy(clients, CallerSchemas.factory(context, clients))));
+                clients -> new RestProxy(
+                        clients,
+                        CallerSchemas.factory(context, clients),
+                        queues,
+                        () -> context.getService(context.getServiceReference(OtherNodes.class)))));
         context.registerService(HttpResource.class, proxy, null);
     }
 
     @Override
     public void stop(BundleContext context) throws Exception {
         broker.close();
+        queues.close();
         proxy.close();
     }
 }

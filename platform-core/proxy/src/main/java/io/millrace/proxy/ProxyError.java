@@ -40,9 +40,11 @@ final class ProxyError extends RuntimeException {
     static final int FORMAT_MISMATCH = 40601;
     static final int INSTANCE_EXISTS = 40902;
     static final int ILLEGAL_STATE = 40903;
+    static final int NOT_LOCKED = 40904;
     static final int INVALID_SETTING = 42204;
     static final int INVALID_SCHEMA = 42205;
     static final int INVALID_PAYLOAD = 42206;
+    static final int TOO_MANY = 429;
     static final int KAFKA = 50002;
     static final int KAFKA_RETRIABLE = 50003;
 

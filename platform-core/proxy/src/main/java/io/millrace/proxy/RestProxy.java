@@ -3,6 +3,7 @@ package io.millrace.proxy;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.OtherNodes;
 import io.millrace.api.http.RouteTable;
 import io.millrace.caller.CallerSchemas;
 import io.millrace.caller.KafkaClients;
@@ -10,7 +11,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
-/** The routes of Confluent's REST Proxy, implemented from its public documentation and served at the same paths. */
+/**
+ * The routes of Confluent's REST Proxy, implemented from its public documentation and served at the same paths, and
+ * Millrace's own routes for queues.
+ */
 public final class RestProxy implements HttpResource, AutoCloseable {
 
     static final RouteTable<RestProxy> ROUTES = RouteTable.of(routes -> {
@@ -20,6 +24,7 @@ public final class RestProxy implements HttpResource, AutoCloseable {
         TopicsV2.register(new ProxyRoutes<>(routes.within(self -> self.topicsV2)));
         RecordsV2.register(new ProxyRoutes<>(routes.within(self -> self.recordsV2)));
         ConsumersV2.register(new ProxyRoutes<>(routes.within(self -> self.consumersV2)));
+        QueueRoutes.register(new ProxyRoutes<>(routes.within(self -> self.queueRoutes)));
     });
 
     private final TopicsV3 topicsV3;
@@ -28,10 +33,11 @@ public final class RestProxy implements HttpResource, AutoCloseable {
     private final TopicsV2 topicsV2;
     private final RecordsV2 recordsV2;
     private final ConsumersV2 consumersV2;
+    private final QueueRoutes queueRoutes;
     private final ConsumerInstances instances;
     private final BatchLimits limits;
 
-    public RestProxy(KafkaClients clients, Supplier<CallerSchemas> schemas) {
+    RestProxy(KafkaClients clients, Supplier<CallerSchemas> schemas, HttpQueues queues, Supplier<OtherNodes> nodes) {
         instances = new ConsumerInstances(clients);
         limits = new BatchLimits(clients);
         ClusterV3 cluster = new ClusterV3(clients);
@@ -41,11 +47,12 @@ public final class RestProxy implements HttpResource, AutoCloseable {
         topicsV2 = new TopicsV2(clients);
         recordsV2 = new RecordsV2(clients, limits, schemas);
         consumersV2 = new ConsumersV2(instances, schemas);
+        queueRoutes = new QueueRoutes(queues, clients, schemas, nodes);
     }
 
     @Override
     public Set<String> paths() {
-        return Set.of("v3", "topics", "consumers", "brokers");
+        return Set.of("v3", "topics", "consumers", "brokers", "queues");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.cli.record.Position;
 import io.millrace.cli.record.RecordFormatter;
 import io.millrace.cli.record.SerdeType;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -65,6 +66,14 @@ final class Consume implements Callable<Integer> {
                     "Join this share group, which gives each record to one member, and accept the printed records."
                             + " Exits when no record has arrived for 2 s.")
     private String queue;
+
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description = "With --queue: run this shell command for each record, with the value on standard input, and"
+                    + " extend the lock meanwhile. Exit code 0 accepts the record, 65 rejects it, and any other"
+                    + " releases it.")
+    private String exec;
 
     @Option(
             names = "--isolation-level",
@@ -156,10 +165,15 @@ final class Consume implements Callable<Integer> {
                                 + ": the share group decides which records it delivers");
             }
         }
+        if (exec != null && (queue == null || exec.isBlank())) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "--exec needs a command, and --queue GROUP");
+        }
+        boolean valueOnly = exec != null && format == null && !output.isJson();
         RecordFormatter formatter;
         KeyFilter keys;
         try {
-            formatter = new RecordFormatter(format, keyType, valueType, Terminal.isOutputTerminal());
+            formatter = new RecordFormatter(
+                    valueOnly ? "%v" : format, keyType, valueType, exec == null && Terminal.isOutputTerminal());
             keys = new KeyFilter(
                     key,
                     keyType,
@@ -180,7 +194,13 @@ final class Consume implements Callable<Integer> {
                 new SchemaDecoding(target, decodesSchemas("--key-as"), decodesSchemas("--value-as")));
         Map<String, Object> settings = target.settings();
         if (queue != null) {
-            new QueueReader(settings, topics, queue, printer).read(count == null ? Long.MAX_VALUE : count, follow);
+            QueueReader.Handler handler = exec == null
+                    ? new QueueReader.Printing(printer)
+                    : new QueueWorker(
+                            exec,
+                            record -> valueOnly ? withoutLineFeed(printer.format(record)) : printer.format(record),
+                            count == null ? Long.MAX_VALUE : count);
+            new QueueReader(settings, topics, queue, handler).read(exec != null || count != null, follow);
             return 0;
         }
         if (isolation != null) {
@@ -197,6 +217,10 @@ final class Consume implements Callable<Integer> {
             throw KafkaResults.toIOException(e);
         }
         return 0;
+    }
+
+    private static byte[] withoutLineFeed(byte[] line) {
+        return Arrays.copyOf(line, line.length - 1);
     }
 
     /** The JSON output must stay lossless, because 'produce --json' copies topics with it. */

@@ -12,10 +12,11 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Prints records as a member of a share group, and accepts each one once it is printed. Not thread-safe. */
+/** Receives records as a member of a share group. Not thread-safe. */
 final class QueueReader {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -24,26 +25,35 @@ final class QueueReader {
 
     private static final int MAX_POLL_RECORDS = 500;
 
+    /** Processes and acknowledges the records of each poll. */
+    interface Handler {
+
+        void handle(ShareConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
+                throws IOException, InterruptedException;
+
+        boolean isDone();
+    }
+
     private final Map<String, Object> settings;
     private final List<String> topics;
     private final String group;
-    private final RecordPrinter printer;
+    private final Handler handler;
 
-    QueueReader(Map<String, Object> settings, List<String> topics, String group, RecordPrinter printer) {
+    QueueReader(Map<String, Object> settings, List<String> topics, String group, Handler handler) {
         this.settings = settings;
         this.topics = topics;
         this.group = group;
-        this.printer = printer;
+        this.handler = handler;
     }
 
-    /** @param count how many records the printer takes */
-    void read(long count, boolean follow) throws IOException, InterruptedException {
+    /** @param singly whether to acquire only one record at a time */
+    void read(boolean singly, boolean follow) throws IOException, InterruptedException {
         Map<String, Object> member = new HashMap<>(settings);
         member.put("group.id", group);
         member.put("share.acknowledgement.mode", "explicit");
         // A record that is fetched but not printed loses one of its delivery attempts.
         member.put("share.acquire.mode", "record_limit");
-        member.put("max.poll.records", count == Long.MAX_VALUE ? MAX_POLL_RECORDS : 1);
+        member.put("max.poll.records", singly ? 1 : MAX_POLL_RECORDS);
         try (Admin admin = Admin.create(settings);
                 KafkaShareConsumer<byte[], byte[]> consumer =
                         new KafkaShareConsumer<>(member, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -52,18 +62,18 @@ final class QueueReader {
             }
             consumer.subscribe(topics);
             boolean started = false;
-            boolean printed = false;
+            boolean received = false;
             long idleSince = System.nanoTime();
-            while (!printer.isDone() && (follow || System.nanoTime() - idleSince < IDLE.toNanos())) {
+            while (!handler.isDone() && (follow || System.nanoTime() - idleSince < IDLE.toNanos())) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_INTERVAL);
-                print(consumer, records);
-                printed |= !records.isEmpty();
+                handler.handle(consumer, records);
+                received |= !records.isEmpty();
                 if (!started || !records.isEmpty()) {
                     idleSince = System.nanoTime();
                 }
-                started = started || printed || hasFetched(consumer);
+                started = started || received || hasFetched(consumer);
             }
-            if (!printed) {
+            if (!received) {
                 System.err.println("no records for share group " + group
                         + "; a new group starts at the end unless its share.auto.offset.reset is earliest");
             }
@@ -93,17 +103,27 @@ final class QueueReader {
                         metric.metricName().name().equals("fetch-total") && (Double) metric.metricValue() > 0);
     }
 
-    private void print(KafkaShareConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
-            throws IOException {
-        for (ConsumerRecord<byte[], byte[]> record : records) {
-            printer.print(record);
+    /** Accepts each record once it is printed. */
+    record Printing(RecordPrinter printer) implements Handler {
+
+        @Override
+        public void handle(ShareConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
+                throws IOException {
+            for (ConsumerRecord<byte[], byte[]> record : records) {
+                printer.print(record);
+            }
+            printer.flush();
+            records.forEach(record -> consumer.acknowledge(
+                    record, printer.hasWriteError() ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT));
+            consumer.commitSync()
+                    .forEach((partition, failure) ->
+                            failure.ifPresent(e -> System.err.println("warning: printed records of "
+                                    + partition.topicPartition() + " may be delivered again: " + e.getMessage())));
         }
-        printer.flush();
-        records.forEach(record -> consumer.acknowledge(
-                record, printer.hasWriteError() ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT));
-        consumer.commitSync()
-                .forEach(
-                        (partition, failure) -> failure.ifPresent(e -> System.err.println("warning: printed records of "
-                                + partition.topicPartition() + " may be delivered again: " + e.getMessage())));
+
+        @Override
+        public boolean isDone() {
+            return printer.isDone();
+        }
     }
 }

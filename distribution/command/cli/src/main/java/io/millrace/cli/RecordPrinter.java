@@ -40,18 +40,28 @@ final class RecordPrinter {
         }
         remaining--;
         if (converters == null && pending.isEmpty() && !decoding.appliesTo(record)) {
-            write(record);
+            out.write(line(record));
         } else {
             pending.add(record);
         }
     }
 
-    private void write(ConsumerRecord<byte[], byte[]> record) throws IOException {
+    /** Returns the line of a record, without printing or counting it. */
+    byte[] format(ConsumerRecord<byte[], byte[]> record) throws IOException {
+        boolean plain = converters == null && !decoding.appliesTo(record);
+        return line(plain ? record : decode(List.of(record)).getFirst());
+    }
+
+    private List<ConsumerRecord<byte[], byte[]>> decode(List<ConsumerRecord<byte[], byte[]>> records)
+            throws IOException {
+        return converters == null ? decoding.decode(records) : converters.read(records);
+    }
+
+    private byte[] line(ConsumerRecord<byte[], byte[]> record) throws IOException {
         try {
-            out.write(
-                    json
-                            ? (Json.line(formatter.fields(record)) + "\n").getBytes(StandardCharsets.UTF_8)
-                            : formatter.line(record));
+            return json
+                    ? (Json.line(formatter.fields(record)) + "\n").getBytes(StandardCharsets.UTF_8)
+                    : formatter.line(record);
         } catch (IllegalArgumentException e) {
             out.flush();
             throw new IOException(
@@ -62,9 +72,8 @@ final class RecordPrinter {
     /** Flushes the output and checks for errors. {@link StandardOutput} distinguishes broken pipes from full disks. */
     void flush() throws IOException {
         if (!pending.isEmpty()) {
-            for (ConsumerRecord<byte[], byte[]> record :
-                    converters == null ? decoding.decode(pending) : converters.read(pending)) {
-                write(record);
+            for (ConsumerRecord<byte[], byte[]> record : decode(pending)) {
+                out.write(line(record));
             }
             pending.clear();
         }

@@ -27,6 +27,17 @@ public interface OtherNodes {
             throws InterruptedException;
 
     /**
+     * Posts JSON to one other node, which does not authorize the request again.
+     *
+     * @param target path and query, encoded
+     * @throws HttpError if the node is not live or does not respond
+     */
+    default HttpAnswer post(int node, String target, Map<String, String> headers, byte[] json)
+            throws InterruptedException {
+        throw new HttpError(503, "node " + node + " cannot be reached");
+    }
+
+    /**
      * Sends a request of the platform itself to the leader of a role.
      *
      * @param call its path must need no encoding, and a body needs the header {@code content-length}

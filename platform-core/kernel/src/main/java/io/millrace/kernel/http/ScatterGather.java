@@ -4,6 +4,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
 import io.millrace.api.http.OtherNodes;
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 public record ScatterGather(PeerNodes peers) implements OtherNodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScatterGather.class);
+    private static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
     @Override
     public int self() {
@@ -53,6 +55,21 @@ public record ScatterGather(PeerNodes peers) implements OtherNodes {
             thread.join();
         }
         return responses;
+    }
+
+    @Override
+    public HttpAnswer post(int node, String target, Map<String, String> headers, byte[] json)
+            throws InterruptedException {
+        ClusterNode live = peers.others().stream()
+                .filter(other -> other.id() == node)
+                .findFirst()
+                .orElseThrow(() -> new HttpError(503, "node " + node + " is not a live node of this cluster"));
+        try {
+            return RequestForwarder.toHttpAnswer(
+                    peers.call(live, "POST", target, headers, BodyPublishers.ofByteArray(json), POST_TIMEOUT));
+        } catch (IOException e) {
+            throw new HttpError(503, e.getMessage());
+        }
     }
 
     @Override

@@ -1,0 +1,89 @@
+package io.millrace.proxy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.api.http.HttpError;
+import io.millrace.caller.CallerSchemas;
+import io.millrace.caller.Json;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongPredicate;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * The records of one receive, as JSON. Data that does not fit its format is in Base64, in a field that ends in
+ * {@code _base64}, so that one record cannot fail the others. Not thread-safe.
+ */
+final class QueueRecords implements QueueReceiver.Sink {
+
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+
+    final ArrayNode json = Json.MAPPER.createArrayNode();
+
+    private final String topic;
+    private final Format format;
+    private final CallerSchemas schemas;
+    private final LongPredicate memory;
+    private final int maxRecords;
+    private long bytes;
+
+    /**
+     * @param format that of the values; null for text
+     * @param memory reserves bytes, or returns false
+     */
+    QueueRecords(String topic, Format format, CallerSchemas schemas, int maxRecords, LongPredicate memory) {
+        this.topic = topic;
+        this.format = format;
+        this.schemas = schemas;
+        this.maxRecords = maxRecords;
+        this.memory = memory;
+    }
+
+    @Override
+    public boolean offer(String receipt, int partition, Record record, int deliveryCount) {
+        if (json.size() >= maxRecords || bytes >= MAX_RESPONSE_BYTES) {
+            return false;
+        }
+        ObjectNode entry = Json.object()
+                .put("receipt", receipt)
+                .put("topic", topic)
+                .put("partition", partition)
+                .put("offset", record.offset())
+                .put("timestamp", record.timestamp())
+                .put("delivery_count", deliveryCount);
+        put(entry, "key", Utils.toNullableArray(record.key()), format == Format.BINARY ? format : null);
+        put(entry, "value", Utils.toNullableArray(record.value()), format);
+        ArrayNode headers = entry.putArray("headers");
+        for (Header header : record.headers()) {
+            put(headers.addObject().put("name", header.key()), "value", header.value(), null);
+        }
+        String text = entry.toString();
+        if (!memory.test(text.length())) {
+            return false;
+        }
+        bytes += text.length();
+        json.addRawValue(new RawValue(text));
+        return true;
+    }
+
+    private void put(ObjectNode object, String name, byte[] data, Format as) {
+        try {
+            if (as != null || data == null) {
+                object.set(name, (as == null ? Format.BINARY : as).read(data, name, schemas));
+            } else {
+                object.put(
+                        name,
+                        StandardCharsets.UTF_8
+                                .newDecoder()
+                                .decode(ByteBuffer.wrap(data))
+                                .toString());
+            }
+        } catch (CharacterCodingException | ProxyError | HttpError _) {
+            object.put(name + "_base64", data);
+        }
+    }
+}
