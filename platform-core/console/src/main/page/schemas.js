@@ -81,8 +81,11 @@ export class Subject extends View {
 
   #version() {
     const {numbers, version, previous, lines, level} = this.#loaded;
+    // An unqualified reference is in the context of its schema.
+    const context = /^:\.[^:]*:/.exec(version.subject)?.[0] ?? '';
+    const qualified = subject => subject.startsWith(':.') ? subject.replace(/^:\.:/, '') : context + subject;
     const references = (version.references ?? []).map(reference =>
-      html` <a href=${link('schemas', reference.subject, reference.version)}>${reference.name}</a>`);
+      html` <a href=${link('schemas', qualified(reference.subject), reference.version)}>${reference.name}</a>`);
     const line = ({mark, text}) =>
       mark === '+' ? html`<ins>+ ${text}</ins>` : mark === '-' ? html`<del>- ${text}</del>` : html`<span>  ${text}</span>`;
     return html`${tabs(link('schemas', this.#name), String(version.version), Object.fromEntries(numbers.map(number => [number, `Version ${number}`])))}

@@ -2,7 +2,6 @@ package io.millrace.broker;
 
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
-import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.broker.Snapshots;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
@@ -13,7 +12,6 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.broker.local.NodeSnapshots;
-import java.util.Optional;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -39,7 +37,7 @@ public final class BrokerActivator implements BundleActivator {
             server = BrokerServer.start(BrokerConfig.of(NodeConfig.of(context)), reporter::begin);
         }
         server.onExclusion(this::halt);
-        server.validateSchemaIdsWith((id, topic, isKey, strategy) -> schemaRegistry(context).isRegistered(id, topic, isKey, strategy));
+        server.validateSchemaIdsWith(new RegistryValidator(context));
         cluster = context.registerService(Cluster.class, server.shared(), null);
         localLogs = context.registerService(LocalLogs.class, server.localLogs(), null);
         access = context.registerService(Access.class, server.access(), null);
@@ -50,13 +48,6 @@ public final class BrokerActivator implements BundleActivator {
         health = context.registerService(HealthCheck.class, server.health(), null);
         readiness = context.registerService(Readiness.class, server.readiness(), null);
         clusterResource = context.registerService(HttpResource.class, server.clusterResource(), null);
-    }
-
-    /** The registry's bundle starts after this one. */
-    private static SchemaIdValidator schemaRegistry(BundleContext context) {
-        return Optional.ofNullable(context.getServiceReference(SchemaIdValidator.class))
-                .map(context::getService)
-                .orElseThrow(() -> new IllegalStateException("it is not running"));
     }
 
     /**

@@ -89,6 +89,28 @@ class SchemaIdValidationTest {
     }
 
     @Test
+    void theLastHeaderTakesPrecedenceOverTheFirstBytes() throws IOException {
+        Header known = new RecordHeader("__value_schema_id", framed(7, 20));
+        Header unknown = new RecordHeader("__value_schema_id", framed(8, 0));
+
+        assertThat(error("values", withHeaders(PLAIN, unknown, known))).isEqualTo(Errors.NONE);
+        assertThat(error("values", withHeaders(framed(7, 1), new RecordHeader("__value_schema_id", null))))
+                .isEqualTo(Errors.NONE);
+        for (Header header : List.of(unknown, new RecordHeader("__value_schema_id", new byte[] {1, 2}))) {
+            assertThat(error("values", withHeaders(framed(7, 1), known, header)))
+                    .isEqualTo(Errors.INVALID_RECORD);
+        }
+        for (String name : List.of("__key_schema_id", "__value_schema_id2")) {
+            assertThat(error("values", withHeaders(PLAIN, new RecordHeader(name, framed(7, 0)))))
+                    .isEqualTo(Errors.INVALID_RECORD);
+        }
+    }
+
+    private static MemoryRecords withHeaders(byte[] value, Header... headers) {
+        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1L, null, value, headers));
+    }
+
+    @Test
     void keysAndValuesHaveTheirOwnStrategies() throws Exception {
         String strategies = "io.confluent.kafka.serializers.subject.";
         clients.createTopic(

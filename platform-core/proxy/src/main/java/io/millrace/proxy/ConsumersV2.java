@@ -197,10 +197,9 @@ final class ConsumersV2 {
     }
 
     private static ObjectNode toJson(Format format, ConsumerRecord<byte[], byte[]> record, CallerSchemas schemas) {
-        String where = " of record " + record.topic() + "-" + record.partition() + "@" + record.offset();
         ObjectNode entry = Json.object().put("topic", record.topic());
-        entry.set("key", format.read(record.key(), "the key" + where, schemas));
-        entry.set("value", format.read(record.value(), "the value" + where, schemas));
+        entry.set("key", format.read(record, true, schemas));
+        entry.set("value", format.read(record, false, schemas));
         return entry.put("partition", record.partition()).put("offset", record.offset());
     }
 

@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** The embedded format of keys and values in the v2 API. */
 enum Format {
@@ -101,20 +102,27 @@ enum Format {
         throw fields.invalid(name, "must be a string in base64");
     }
 
+    /** Encodes a record's key or value for a response. */
+    JsonNode read(ConsumerRecord<byte[], byte[]> record, boolean isKey, CallerSchemas schemas) {
+        byte[] bytes = isKey ? record.key() : record.value();
+        String where = (isKey ? "the key" : "the value") + " of record " + record.topic() + "-" + record.partition()
+                + "@" + record.offset();
+        return schemaType == null || bytes == null
+                ? read(bytes, where)
+                : SchemaFormats.decode(record, isKey, where, schemas);
+    }
+
     /**
-     * Encodes stored bytes for a response. The JSON format returns JSON unchanged, and other text as a JSON string.
+     * Encodes bytes without a schema. The JSON format returns JSON unchanged, and other text as a JSON string.
      *
      * @param where identifies the data in the error if it is neither
      */
-    JsonNode read(byte[] bytes, String where, CallerSchemas schemas) {
+    JsonNode read(byte[] bytes, String where) {
         if (bytes == null) {
             return NullNode.getInstance();
         }
         if (this == BINARY) {
             return BinaryNode.valueOf(bytes);
-        }
-        if (schemaType != null) {
-            return SchemaFormats.decode(bytes, where, schemas);
         }
         String text = text(bytes, where);
         String json = text.startsWith("\uFEFF") ? text.substring(1) : text;

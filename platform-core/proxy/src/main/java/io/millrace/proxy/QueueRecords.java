@@ -1,5 +1,6 @@
 package io.millrace.proxy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -10,6 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
@@ -55,8 +59,15 @@ final class QueueRecords implements QueueReceiver.Sink {
                 .put("offset", record.offset())
                 .put("timestamp", record.timestamp())
                 .put("delivery_count", deliveryCount);
-        put(entry, "key", Utils.toNullableArray(record.key()), format == Format.BINARY ? format : null);
-        put(entry, "value", Utils.toNullableArray(record.value()), format);
+        ConsumerRecord<byte[], byte[]> data = new ConsumerRecord<>(
+                topic,
+                partition,
+                record.offset(),
+                Utils.toNullableArray(record.key()),
+                Utils.toNullableArray(record.value()));
+        Stream.of(record.headers()).forEach(data.headers()::add);
+        put(entry, "key", data.key(), format == Format.BINARY ? () -> format.read(data, true, schemas) : null);
+        put(entry, "value", data.value(), format == null ? null : () -> format.read(data, false, schemas));
         ArrayNode headers = entry.putArray("headers");
         for (Header header : record.headers()) {
             put(headers.addObject().put("name", header.key()), "value", header.value(), null);
@@ -70,10 +81,11 @@ final class QueueRecords implements QueueReceiver.Sink {
         return true;
     }
 
-    private void put(ObjectNode object, String name, byte[] data, Format as) {
+    /** @param decoder null for text */
+    private static void put(ObjectNode object, String name, byte[] data, Supplier<JsonNode> decoder) {
         try {
-            if (as != null || data == null) {
-                object.set(name, (as == null ? Format.BINARY : as).read(data, name, schemas));
+            if (decoder != null || data == null) {
+                object.set(name, data == null ? null : decoder.get());
             } else {
                 object.put(
                         name,

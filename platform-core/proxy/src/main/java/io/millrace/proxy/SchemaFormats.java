@@ -12,6 +12,7 @@ import io.millrace.api.schema.SchemaRegistry;
 import io.millrace.caller.CallerSchemas;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Keys and values with a registered schema. Their embedded form is the JSON encoding of Avro or Protobuf. */
 final class SchemaFormats {
@@ -40,7 +41,7 @@ final class SchemaFormats {
                 lookUp(
                         ProxyError.INVALID_SCHEMA,
                         () -> request.has(idField)
-                                ? schemas.byId(request.integer(idField, 1))
+                                ? schemas.byId(request.integer(idField, 1), topic + "-" + part)
                                 : schemas.register(topic + "-" + part, format.schemaType(), request.text(textField))),
                 ProxyError.INVALID_SCHEMA);
     }
@@ -64,7 +65,7 @@ final class SchemaFormats {
         String subject = part.has("subject") ? part.text("subject") : defaultSubject;
         RegisteredSchema schema = lookUp(ProxyError.BAD_REQUEST, () -> {
             if (part.has("schema_id")) {
-                return schemas.byId(part.integer("schema_id", 1));
+                return schemas.byId(part.integer("schema_id", 1), subject);
             }
             return part.has("schema")
                     ? schemas.register(subject, format.schemaType(), part.text("schema"))
@@ -93,13 +94,13 @@ final class SchemaFormats {
     }
 
     /** @param where identifies the data in an error */
-    static JsonNode decode(byte[] bytes, String where, CallerSchemas schemas) {
+    static JsonNode decode(ConsumerRecord<byte[], byte[]> record, boolean isKey, String where, CallerSchemas schemas) {
         String advice = "; read it with a consumer of format binary, or skip it with /positions";
-        RegisteredSchema schema = lookUp(ProxyError.INVALID_PAYLOAD, () -> schemas.of(bytes))
+        CallerSchemas.Framed data = lookUp(ProxyError.INVALID_PAYLOAD, () -> schemas.of(record, isKey))
                 .orElseThrow(
                         () -> new ProxyError(ProxyError.INVALID_PAYLOAD, where + " has no known schema id" + advice));
         try {
-            return new POJONode(new RawValue(new String(schema.toJson(bytes, JsonStyle.STANDARD), UTF_8)));
+            return new POJONode(new RawValue(new String(data.toJson(JsonStyle.STANDARD), UTF_8)));
         } catch (IllegalArgumentException e) {
             throw new ProxyError(ProxyError.INVALID_PAYLOAD, where + " cannot be decoded: " + e.getMessage() + advice);
         }

@@ -88,7 +88,7 @@ class RequestsTest {
             assertThat(v2("{\"records\": [{\"key\": " + sent + "}]}").key())
                     .as(sent)
                     .isEqualTo(compact);
-            assertThat(Json.bytes(Format.JSON.read(sent.getBytes(UTF_8), "", null)))
+            assertThat(Json.bytes(Format.JSON.read(sent.getBytes(UTF_8), "")))
                     .asString(UTF_8)
                     .isEqualTo(sent);
         }
@@ -116,8 +116,7 @@ class RequestsTest {
     @Test
     void textThatIsNotJsonIsReadAsAString() {
         for (String text : List.of("", " ", "k1", "1 2", "{\"a\":", "\"\\x\"", "1],[2")) {
-            assertThat(Format.JSON.read(text.getBytes(UTF_8), "", null).textValue())
-                    .isEqualTo(text);
+            assertThat(Format.JSON.read(text.getBytes(UTF_8), "").textValue()).isEqualTo(text);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.schemas;
 
 import io.millrace.api.broker.SchemaIdValidator;
+import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.schema.SchemaRegistry;
 import org.osgi.framework.BundleActivator;
@@ -16,7 +17,10 @@ public final class Activator implements BundleActivator {
         registry = new LazyRegistry(context);
         context.registerService(
                 new String[] {
-                    HttpResource.class.getName(), SchemaRegistry.class.getName(), SchemaIdValidator.class.getName()
+                    HttpResource.class.getName(),
+                    SchemaRegistry.class.getName(),
+                    SchemaIdValidator.class.getName(),
+                    HealthCheck.class.getName()
                 },
                 registry,
                 null);

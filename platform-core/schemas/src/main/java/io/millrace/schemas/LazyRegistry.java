@@ -5,6 +5,7 @@ import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Identity;
 import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.config.NodeConfig;
+import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
@@ -13,22 +14,26 @@ import io.millrace.api.http.Permission;
 import io.millrace.api.http.Route.Body;
 import io.millrace.api.http.RouteTable;
 import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.api.schema.SchemaId;
 import io.millrace.api.schema.SchemaRegistry;
 import io.millrace.schemas.connect.RegistryConverter;
 import io.millrace.schemas.format.SchemaType;
+import io.millrace.schemas.registry.QualifiedSubject;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /** Opens the registry on its first use, so that an unused one costs no startup time, threads or memory. Thread-safe. */
-final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValidator, AutoCloseable {
+final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValidator, HealthCheck, AutoCloseable {
 
     /** Serializers ask for {@code associations} first, and carry on only after a 404. */
-    private static final Set<String> PATHS =
-            Set.of("subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations");
+    private static final Set<String> PATHS = Set.of(
+            "subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations", "dek-registry", "v1");
 
     private static final RouteTable<LazyRegistry> ROUTES =
             RouteTable.of(routes -> PATHS.forEach(path -> Stream.of("GET", "POST", "PUT", "DELETE")
@@ -65,7 +70,12 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
 
     @Override
     public Optional<RegisteredSchema> byId(Identity caller, int id) {
-        return open().byId(caller, id);
+        return byId(caller, SchemaId.of(id), QualifiedSubject.DEFAULT_PREFIX);
+    }
+
+    @Override
+    public Optional<RegisteredSchema> byId(Identity caller, SchemaId id, String subject) {
+        return open().byId(caller, id, subject);
     }
 
     @Override
@@ -100,6 +110,17 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
     @Override
     public boolean isRegistered(int schemaId, String topic, boolean isKey, SubjectNameStrategy strategy) {
         return open().validator().isRegistered(schemaId, topic, isKey, strategy);
+    }
+
+    @Override
+    public boolean isGuidRegistered(UUID guid, String topic, boolean isKey, SubjectNameStrategy strategy) {
+        return open().validator().isGuidRegistered(guid, topic, isKey, strategy);
+    }
+
+    @Override
+    public List<Finding> findings() {
+        LocalRegistry opened = registry;
+        return opened == null ? List.of() : opened.findings();
     }
 
     private LocalRegistry open() {

@@ -5,14 +5,17 @@ import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Identity;
 import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.api.config.NodeConfig;
+import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.schema.RegisteredSchema;
+import io.millrace.api.schema.SchemaId;
 import io.millrace.schemas.access.Permissions;
 import io.millrace.schemas.access.Permissions.Operation;
 import io.millrace.schemas.access.SchemaFinder;
 import io.millrace.schemas.connect.LocalSchemaClient;
 import io.millrace.schemas.connect.SchemaClient;
 import io.millrace.schemas.format.IdentifiedSchema;
+import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.Registrar;
 import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.RegistryException;
@@ -21,9 +24,12 @@ import io.millrace.schemas.registry.SchemaParser;
 import io.millrace.schemas.registry.SchemaSource;
 import io.millrace.schemas.registry.SubjectVersion;
 import io.millrace.schemas.rest.RestApi;
+import io.millrace.schemas.store.KeyStore;
 import io.millrace.schemas.store.RegistryStore;
 import io.millrace.schemas.store.SchemaTopic;
+import io.millrace.schemas.store.SizeLimit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -33,15 +39,17 @@ final class LocalRegistry implements AutoCloseable {
     private static final String TOPIC_SETTING = "schemas.topic";
 
     private final RegistryStore store;
+    private final KeyStore keys;
     private final Access access;
     private final SchemaParser parser = new SchemaParser();
     private final RestApi restApi;
 
     /** @param access null if the node has no ACLs */
-    LocalRegistry(RegistryStore store, Access access) {
+    LocalRegistry(RegistryStore store, KeyStore keys, Access access, Supplier<String> clusterId) {
         this.store = store;
+        this.keys = keys;
         this.access = access;
-        this.restApi = new RestApi(store, parser, access);
+        this.restApi = new RestApi(store, keys, parser, access, clusterId);
     }
 
     /** @param access null on an external Kafka cluster */
@@ -53,34 +61,57 @@ final class LocalRegistry implements AutoCloseable {
                         + " was written by another schema registry, so this one only reads it; stop the other registry"
                         + " and set "
                         + TOPIC_SETTING + "=" + topic + " to take over, or set " + TOPIC_SETTING + " to another name";
-        SchemaTopic log = new SchemaTopic(topic, broker.clientSettings("Platform:schemas"));
-        return new LocalRegistry(
-                new RegistryStore(log, RegistryStore.Backoff.RANDOM, takeOverAdvice),
-                access != null && access.isClosed() ? access : null);
+        Map<String, String> connection = broker.clientSettings("Platform:schemas");
+        RegistryStore store = new RegistryStore(
+                new SchemaTopic(topic, connection),
+                RegistryStore.Backoff.RANDOM,
+                takeOverAdvice,
+                new SizeLimit(config.getLong(SizeLimit.SETTING)));
+        String keysTopic = config.get("schemas.keys.topic");
+        KeyStore keys = new KeyStore(store, keysTopic.isEmpty() ? null : () -> new SchemaTopic(keysTopic, connection));
+        return new LocalRegistry(store, keys, access != null && access.isClosed() ? access : null, broker::clusterId);
+    }
+
+    List<HealthCheck.Finding> findings() {
+        return store
+                .sizeWarning()
+                .map(warning -> new HealthCheck.Finding("schemas", "size", HealthCheck.State.DEGRADED, warning))
+                .stream()
+                .toList();
     }
 
     RestApi restApi() {
         return restApi;
     }
 
-    Optional<RegisteredSchema> byId(Identity caller, int id) {
+    Optional<RegisteredSchema> byId(Identity caller, SchemaId id, String subject) {
         Permissions permissions = new Permissions(access, caller, "read schema " + id);
-        return translatingErrors(() -> new SchemaFinder(store, permissions).byId(id, this::parse));
+        return translatingErrors(() -> new SchemaFinder(store, permissions).forRecord(id, subject, this::parse));
     }
 
     RegisteredSchema version(Identity caller, String subject, int version) {
         return translatingErrors(() -> {
-            new Permissions(access, caller, "read a schema").require(Operation.DESCRIBE, subject);
-            return store.read(state -> parse(state, state.requireVersion(subject, version, false)));
+            Permissions permissions = new Permissions(access, caller, "read a schema");
+            permissions.require(Operation.DESCRIBE, subject);
+            return store.read(state -> {
+                permissions.require(Operation.DESCRIBE, state.locate(subject));
+                return parse(state, state.requireVersion(state.locate(subject), version, false));
+            });
         });
     }
 
     RegisteredSchema register(Identity caller, String subject, String type, String schema) {
         return translatingErrors(() -> {
-            new Permissions(access, caller, "register a schema").require(Operation.WRITE, subject);
-            Registration registration =
-                    Registration.of(subject, new SchemaSource(SchemaSource.type(type), schema, List.of()));
-            SubjectVersion registered = store.write(state -> new Registrar(parser).register(state, registration));
+            Permissions permissions = new Permissions(access, caller, "register a schema");
+            permissions.require(Operation.WRITE, subject);
+            if (schema.isEmpty()) {
+                throw new RegistryException(ErrorCode.INVALID_SCHEMA, "the schema is empty");
+            }
+            SchemaSource source = new SchemaSource(SchemaSource.type(type), schema, List.of());
+            SubjectVersion registered = store.write(state -> {
+                permissions.require(Operation.WRITE, state.target(subject));
+                return new Registrar(parser).register(state, Registration.of(state.target(subject), source));
+            });
             return store.peek(state -> parse(state, registered));
         });
     }
@@ -94,7 +125,9 @@ final class LocalRegistry implements AutoCloseable {
     }
 
     private RegisteredSchema parse(RegistryState state, SubjectVersion version) {
-        return new IdentifiedSchema(version.id(), parser.parseStored(state, version.source()));
+        return new RecordSchema(
+                new IdentifiedSchema(version.id(), parser.parseStored(state, version.resolvedSource())),
+                version.source().contract());
     }
 
     private static <T> T translatingErrors(Supplier<T> call) {
@@ -107,6 +140,7 @@ final class LocalRegistry implements AutoCloseable {
 
     @Override
     public void close() {
+        keys.close();
         store.close();
     }
 }

@@ -1,15 +1,20 @@
 package io.millrace.broker.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.api.broker.SchemaIdValidator;
 import io.millrace.broker.config.SchemaValidationKeys;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.RefusedRecordsException.Refused;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
@@ -26,12 +31,17 @@ public final class SchemaIdCheck {
 
     /** A zero byte and the id. */
     private static final int PREFIX_BYTES = 5;
+    /** The byte 1 and a GUID, which only a header has. */
+    private static final int GUID_BYTES = 17;
+
+    private static final byte[] KEY_HEADER = "__key_schema_id".getBytes(UTF_8);
+    private static final byte[] VALUE_HEADER = "__value_schema_id".getBytes(UTF_8);
 
     private final TopicPartition partition;
     private final LogConfig config;
     private final SchemaIdValidator registry;
-    private final Set<Integer> keyIds = new HashSet<>();
-    private final Set<Integer> valueIds = new HashSet<>();
+    private final Set<Object> keyIds = new HashSet<>();
+    private final Set<Object> valueIds = new HashSet<>();
     private int recordIndex;
 
     public SchemaIdCheck(TopicPartition partition, LogConfig config, SchemaIdValidator registry) {
@@ -74,34 +84,57 @@ public final class SchemaIdCheck {
         in.readByte(); // attributes
         ByteUtils.readVarlong(in); // timestamp delta
         ByteUtils.readVarint(in); // offset delta
-        checkField(in, SchemaValidationKeys.KEY, keyIds);
-        checkField(in, SchemaValidationKeys.VALUE, valueIds);
+        byte[] key = readStart(in, PREFIX_BYTES);
+        byte[] value = readStart(in, PREFIX_BYTES);
+        byte[] keyHeader = null;
+        byte[] valueHeader = null;
         for (int headers = ByteUtils.readVarint(in); headers > 0; headers--) {
-            in.skipNBytes(ByteUtils.readVarint(in));
-            in.skipNBytes(ByteUtils.readVarint(in));
+            byte[] name = readStart(in, VALUE_HEADER.length + 1);
+            byte[] header = readStart(in, GUID_BYTES);
+            keyHeader = Arrays.equals(name, KEY_HEADER) ? header : keyHeader;
+            valueHeader = Arrays.equals(name, VALUE_HEADER) ? header : valueHeader;
         }
+        checkField(SchemaValidationKeys.KEY, keyHeader, key, keyIds);
+        checkField(SchemaValidationKeys.VALUE, valueHeader, value, valueIds);
     }
 
-    private void checkField(DataInputStream in, SchemaValidationKeys field, Set<Integer> seenIds) throws IOException {
+    /** Returns the first bytes of a field, and skips the others. Returns null for a null field. */
+    private static byte[] readStart(DataInputStream in, int limit) throws IOException {
         int length = ByteUtils.readVarint(in);
-        if (length < 0 || !field.isEnabled(config.overrides())) {
-            in.skipNBytes(length);
+        if (length < 0) {
+            return null;
+        }
+        byte[] start = new byte[Math.min(length, limit)];
+        in.readFully(start);
+        in.skipNBytes(length - start.length);
+        return start;
+    }
+
+    private void checkField(SchemaValidationKeys field, byte[] header, byte[] data, Set<Object> seenIds) {
+        if (data == null || !field.isEnabled(config.overrides())) {
             return;
         }
-        if (length < PREFIX_BYTES || in.readByte() != 0) {
+        byte[] prefix = header == null ? data : header;
+        Object id;
+        if (prefix.length == GUID_BYTES && prefix[0] == 1) {
+            id = new UUID(
+                    ByteBuffer.wrap(prefix).getLong(1), ByteBuffer.wrap(prefix).getLong(1 + Long.BYTES));
+        } else if (prefix.length >= PREFIX_BYTES && prefix[0] == 0) {
+            id = ByteBuffer.wrap(prefix).getInt(1);
+        } else {
             throw rejection(field, "has no schema id");
         }
-        int id = in.readInt();
         if (seenIds.add(id) && !isRegistered(id, field)) {
             throw rejection(field, "has schema id " + id + ", which is not registered for this topic");
         }
-        in.skipNBytes(length - PREFIX_BYTES);
     }
 
-    private boolean isRegistered(int id, SchemaValidationKeys field) {
+    private boolean isRegistered(Object id, SchemaValidationKeys field) {
+        boolean isKey = field == SchemaValidationKeys.KEY;
         try {
-            return registry.isRegistered(
-                    id, partition.topic(), field == SchemaValidationKeys.KEY, field.strategy(config.overrides()));
+            return id instanceof UUID guid
+                    ? registry.isGuidRegistered(guid, partition.topic(), isKey, field.strategy(config.overrides()))
+                    : registry.isRegistered((Integer) id, partition.topic(), isKey, field.strategy(config.overrides()));
         } catch (RuntimeException e) {
             throw new NotEnoughReplicasException(
                     partition + ": the schema registry cannot validate schema id " + id + " now: " + e.getMessage(), e);

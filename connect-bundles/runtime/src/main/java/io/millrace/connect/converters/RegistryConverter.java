@@ -3,6 +3,7 @@ package io.millrace.connect.converters;
 import io.millrace.api.schema.SchemaRegistry;
 import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -61,5 +62,15 @@ public abstract sealed class RegistryConverter implements Converter
     @Override
     public SchemaAndValue toConnectData(String topic, byte[] bytes) {
         return delegate.toConnectData(topic, bytes);
+    }
+
+    @Override
+    public byte[] fromConnectData(String topic, Headers headers, Schema schema, Object value) {
+        return delegate.fromConnectData(topic, headers, schema, value);
+    }
+
+    @Override
+    public SchemaAndValue toConnectData(String topic, Headers headers, byte[] bytes) {
+        return delegate.toConnectData(topic, headers, bytes);
     }
 }

@@ -23,7 +23,11 @@ final class SchemaDecoding {
     }
 
     boolean appliesTo(ConsumerRecord<byte[], byte[]> record) {
-        return isAvailable && (keys && hasSchemaId(record.key()) || values && hasSchemaId(record.value()));
+        return isAvailable
+                && ((keys && (hasSchemaId(record.key()) || record.headers().lastHeader("__key_schema_id") != null))
+                        || (values
+                                && (hasSchemaId(record.value())
+                                        || record.headers().lastHeader("__value_schema_id") != null)));
     }
 
     /** A zero byte and a positive id in four bytes. */

@@ -1,135 +1,124 @@
 package io.millrace.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.cli.record.Printable;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPOutputStream;
 
-/** Copies another registry through the REST APIs of both. It only reads from the source. */
+/**
+ * Copies another registry. It reads all of the source and then sends it in one request, which the node applies in one
+ * transaction. The source's ids are reserved first, so that no failure lets a new schema take one of them.
+ */
 final class SchemaImport {
 
-    private record Key(String subject, long version) {
-
-        static Key of(Object version) {
-            Map<?, ?> fields = (Map<?, ?>) version;
-            return new Key(fields.get("subject").toString(), ((Number) fields.get("version")).longValue());
-        }
-
-        String path() {
-            return Schemas.path(subject) + "/versions/" + version;
-        }
-    }
-
-    private final Rest source;
+    private final SourceRegistry source;
     private final Rest target;
-    /** The versions that remain to be copied. */
-    private final Map<Key, Map<?, ?>> pending = new LinkedHashMap<>();
-
-    private final List<Key> copied = new ArrayList<>();
-    private final Set<Key> live = new HashSet<>();
+    /** By context. */
+    private final Map<String, Long> highestIds = new TreeMap<>();
 
     SchemaImport(Rest source, Rest target) {
-        this.source = source;
+        this.source = new SourceRegistry(source);
         this.target = target;
     }
 
-    /** @return a summary for the user */
-    String run() throws IOException {
-        // Soft-deleted versions are copied too, because records may still use their ids.
-        List<String> subjects = list(source, "/subjects?deleted=true").stream()
-                .map(Object::toString)
-                .toList();
-        for (String subject : subjects) {
-            readVersions(subject);
+    /**
+     * @param force whether to copy what the node can only pass on
+     * @return a summary for the user
+     */
+    String run(boolean force) throws IOException {
+        Set<String> contexts = source.contexts();
+        Set<String> subjects = source.subjects(contexts);
+        List<Map<?, ?>> versions = readVersions(subjects);
+        Set<String> scopes = new TreeSet<>(contexts);
+        scopes.addAll(subjects);
+        scopes.addAll(source.aliases());
+        scopes.add(SourceRegistry.GLOBAL_CONTEXT);
+        Map<String, Object> modes = source.modes(scopes);
+        boolean encrypts = versions.stream()
+                .anyMatch(version -> String.valueOf(version.get("ruleSet")).contains("type=ENCRYPT"));
+        List<Map<?, ?>> keys = source.keys(encrypts);
+        send(Map.of("versions", versions, "configs", source.configs(scopes), "modes", modes, "keys", keys), force);
+
+        List<String> lines = new ArrayList<>();
+        lines.add("imported " + versions.size() + " versions of " + subjects.size() + " subjects"
+                + (keys.isEmpty() ? "" : " and " + keys.size() + " encryption keys"));
+        if (encrypts && keys.isEmpty()) {
+            lines.add("warning: schemas have encryption rules, but the source has no keys");
         }
-        Object mode = ((Map<?, ?>) target.get("/mode")).get("mode");
-        target.sendJson("PUT", "/mode?force=true", Map.of("mode", "IMPORT"));
+        keys.stream()
+                .filter(key -> Boolean.TRUE.equals(key.get("shared")))
+                .forEach(
+                        key -> lines.add(
+                                "warning: KEK " + key.get("name")
+                                        + " is shared, but this registry does not contact a KMS; its clients need access to the KMS, and cannot create DEKs"));
+        if (!modes.getOrDefault("", "READWRITE").equals("READWRITE")) {
+            lines.add("warning: the mode is " + modes.get("")
+                    + ", as in the source; set it to READWRITE with PUT /mode to accept new schemas");
+        }
+        return lines.stream().map(Printable::of).collect(Collectors.joining("\n"));
+    }
+
+    /** Soft-deleted versions are included, because records may still use their ids. */
+    private List<Map<?, ?>> readVersions(Set<String> subjects) throws IOException {
+        List<Map<?, ?>> versions = new ArrayList<>();
         try {
-            while (!pending.isEmpty()) {
-                copy(pending.keySet().iterator().next());
-            }
-            for (Key key : copied.reversed()) {
-                if (!live.contains(key) && find(target, key.path()).isPresent()) {
-                    target.send("DELETE", key.path(), null);
+            for (String subject : subjects) {
+                for (Map<?, ?> version : source.versions(subject)) {
+                    versions.add(version);
+                    noteId(SourceRegistry.contextOf(subject), ((Number) version.get("id")).longValue());
                 }
             }
-            copyConfig("/config");
-            for (String subject : subjects) {
-                copyConfig("/config/" + Rest.encode(subject));
-            }
         } finally {
-            target.sendJson("PUT", "/mode?force=true", Map.of("mode", mode));
+            reserveIds();
         }
-        return "imported " + copied.size() + " versions of " + subjects.size() + " subjects";
+        return versions;
     }
 
-    private void readVersions(String subject) throws IOException {
-        String versions = Schemas.path(subject) + "/versions";
-        list(source, versions).forEach(number -> live.add(new Key(subject, ((Number) number).longValue())));
-        for (Object number : list(source, versions + "?deleted=true")) {
-            Key key = new Key(subject, ((Number) number).longValue());
-            pending.put(key, (Map<?, ?>) source.get(key.path() + "?deleted=true"));
+    private void noteId(String context, long id) throws IOException {
+        if (highestIds.containsKey(context)) {
+            highestIds.merge(context, id, Math::max);
+        } else {
+            highestIds.put(context, source.highestId(context, id));
+            reserveIds();
         }
     }
 
-    /** Copies a version after those that it references. */
-    private void copy(Key key) throws IOException {
-        Map<?, ?> version = pending.remove(key);
-        if (version == null) {
-            return;
-        }
-        if (version.get("references") instanceof List<?> references) {
-            for (Object reference : references) {
-                copy(Key.of(reference));
-            }
-        }
-        Map<Object, Object> request = new HashMap<>(version);
-        request.keySet()
-                .retainAll(Set.of("id", "version", "schemaType", "schema", "references", "metadata", "ruleSet"));
+    private void reserveIds() throws IOException {
         try {
-            target.sendJson("POST", Schemas.path(key.subject()) + "/versions", request);
+            target.sendJson("POST", "/schemas/import", Map.of("highestIds", highestIds));
         } catch (Rest.Refusal e) {
             throw new IOException(
-                    "cannot import version " + key.version() + " of " + key.subject() + ": " + e.getMessage() + "; "
-                            + copied.size() + " versions were imported before it",
+                    "nothing was imported: "
+                            + (e.status() == 404 ? "the node runs an earlier version; upgrade it" : e.getMessage()),
                     e);
         }
-        copied.add(key);
     }
 
-    private void copyConfig(String path) throws IOException {
-        if (find(source, path).orElse(null) instanceof Map<?, ?> config && config.get("compatibilityLevel") != null) {
-            target.sendJson(
-                    "PUT",
-                    path,
-                    Topics.row(
-                            "compatibility", config.get("compatibilityLevel"), "normalize", config.get("normalize")));
-        }
-    }
-
-    private static List<?> list(Rest registry, String path) throws IOException {
-        Optional<Object> found =
-                path.startsWith("/subjects?") ? Optional.ofNullable(registry.get(path)) : find(registry, path);
-        if (found.orElse(List.of()) instanceof List<?> items) {
-            return items;
-        }
-        throw new IOException(
-                "the response to " + path + " is not a list; check that the URL is that of a schema registry");
-    }
-
-    private static Optional<Object> find(Rest registry, String path) throws IOException {
+    private void send(Map<String, Object> contents, boolean force) throws IOException {
+        Path file = Files.createTempFile("millrace-schemas", ".json.gz");
         try {
-            return Optional.ofNullable(registry.get(path));
-        } catch (Rest.Refusal e) {
-            if (e.status() == 404) {
-                return Optional.empty();
+            try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+                out.write(Json.line(contents).getBytes(UTF_8));
             }
-            throw e;
+            target.send("POST", "/schemas/import?force=" + force, file);
+        } catch (Rest.Refusal e) {
+            String outcome = e.status() >= 500
+                    ? "the import may not have happened; repeat it"
+                    : "nothing was imported, and the source's ids stay reserved";
+            throw new IOException(outcome + ": " + e.getMessage(), e);
+        } finally {
+            Files.delete(file);
         }
     }
 }

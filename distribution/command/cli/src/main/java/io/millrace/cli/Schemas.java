@@ -147,8 +147,7 @@ final class Schemas implements Runnable {
             name = "import",
             mixinStandardHelpOptions = true,
             description =
-                    "Copy the schemas and compatibility levels of another registry, with the same ids and versions."
-                            + " Can be repeated.")
+                    "Copy the schemas, rules, settings and encryption keys of another registry, with the same ids and versions. Copies all or nothing, and can be repeated.")
     int importFrom(
             @Mixin RestTarget target,
             @Parameters(paramLabel = "URL") String url,
@@ -162,9 +161,17 @@ final class Schemas implements Runnable {
                             names = "--source-ca",
                             paramLabel = "FILE",
                             description = "CA certificate of the other registry, in PEM format.")
-                    String caFile)
+                    String caFile,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Also copy schemas that this registry cannot parse, and settings that it does not support.")
+                    boolean force)
             throws IOException {
-        System.out.println(new SchemaImport(new Rest(url, RestCredentials.of(user, caFile)), target.rest()).run());
+        if (url.contains("/contexts/")) {
+            throw new IOException("all contexts are imported together; use the URL without /contexts/");
+        }
+        System.out.println(new SchemaImport(new Rest(url, RestCredentials.of(user, caFile)), target.rest()).run(force));
         return 0;
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.api.broker;
 
+import java.util.UUID;
+
 /** Tells the broker which schema ids a topic's records may have. An OSGi service of the schema registry. Thread-safe. */
 public interface SchemaIdValidator {
 
@@ -19,4 +21,9 @@ public interface SchemaIdValidator {
      * @throws RuntimeException if the registry cannot answer now
      */
     boolean isRegistered(int schemaId, String topic, boolean isKey, SubjectNameStrategy strategy);
+
+    /** Like {@link #isRegistered}, for the GUID in a record's header. */
+    default boolean isGuidRegistered(UUID guid, String topic, boolean isKey, SubjectNameStrategy strategy) {
+        return false;
+    }
 }

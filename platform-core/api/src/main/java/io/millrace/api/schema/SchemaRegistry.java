@@ -14,11 +14,21 @@ public interface SchemaRegistry {
     int LATEST = -1;
 
     /**
-     * Returns the schema with this id, even if it is soft-deleted.
+     * Returns the default context's schema with this id, even if it is soft-deleted.
      *
      * @param caller needs the Describe permission on the topic of one of the schema's subjects
      */
     Optional<RegisteredSchema> byId(Identity caller, int id);
+
+    /**
+     * Like {@link #byId(Identity, int)}, for a record whose producer may have used any context. Throws if the id means
+     * different schemas in contexts that fit equally well.
+     *
+     * @param subject that of the record's topic, which selects the context
+     */
+    default Optional<RegisteredSchema> byId(Identity caller, SchemaId id, String subject) {
+        return id.isGuid() ? Optional.empty() : byId(caller, id.number());
+    }
 
     /** @param caller needs the Describe permission on the subject's topic */
     RegisteredSchema version(Identity caller, String subject, int version);

@@ -147,9 +147,7 @@ final class Converters {
         ObjectNode converterInfo =
                 Json.object().put("name", RegistryConverter.NAME).put("origin", "the node");
         try {
-            List<Reading> readings = RegistryConverter.read(
-                    schemas.get(),
-                    records.stream().map(record -> bytes(record, part)).toList());
+            List<Reading> readings = RegistryConverter.read(schemas.get(), records, part == Part.KEY);
             return new Column(readings.stream().allMatch(Objects::isNull) ? null : converterInfo, readings);
         } catch (HttpError e) {
             return new Column(converterInfo.put("problem", e.getMessage()), List.of());
@@ -279,7 +277,7 @@ final class Converters {
     /** Returns the selected schema or, if the topic has no converter, the latest one of its subject. */
     private Optional<RegisteredSchema> registeredSchema(String topic, Part part, JsonNode selection) {
         if (selection.has(SCHEMA_ID)) {
-            return Optional.of(schemas.get().byId(selection.get(SCHEMA_ID).asInt()));
+            return Optional.of(schemas.get().byId(selection.get(SCHEMA_ID).asInt(), topic + "-" + name(part)));
         }
         if (selection.isObject()
                 || service().flatMap(converters -> converters.used(topic, part)).isPresent()) {

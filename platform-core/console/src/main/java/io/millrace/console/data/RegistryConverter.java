@@ -11,6 +11,7 @@ import io.millrace.caller.CallerSchemas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Converts between readable JSON and the records that carry a schema id of the built-in registry. */
 final class RegistryConverter {
@@ -25,18 +26,18 @@ final class RegistryConverter {
      *
      * @return one reading per key or value; null for those without a known schema
      */
-    static List<Reading> read(CallerSchemas schemas, List<byte[]> serialized) {
-        return serialized.stream()
-                .map(bytes ->
-                        schemas.of(bytes).map(schema -> read(schema, bytes)).orElse(null))
+    static List<Reading> read(CallerSchemas schemas, List<ConsumerRecord<byte[], byte[]>> records, boolean isKey) {
+        return records.stream()
+                .map(record ->
+                        schemas.of(record, isKey).map(RegistryConverter::read).orElse(null))
                 .toList();
     }
 
-    private static Reading read(RegisteredSchema schema, byte[] bytes) {
+    private static Reading read(CallerSchemas.Framed data) {
         try {
-            return new Reading(schema.toJson(bytes, JsonStyle.READABLE), "");
+            return new Reading(data.toJson(JsonStyle.READABLE), "");
         } catch (IllegalArgumentException e) {
-            return new Reading(null, "schema " + schema.id() + ": " + e.getMessage());
+            return new Reading(null, "schema " + data.schema().id() + ": " + e.getMessage());
         }
     }
 

@@ -22,7 +22,7 @@ public final class SchemasListener {
     public static final String KEY = "schemas.listen";
 
     private static final Pattern REGISTRY_PATH =
-            Pattern.compile("/+(subjects|schemas|compatibility|config|mode|contexts)(/.*)?");
+            Pattern.compile("/+(subjects|schemas|compatibility|config|mode|contexts|dek-registry|v1)(/.*)?");
 
     private SchemasListener() {}
 

@@ -4,6 +4,7 @@ import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Access.Wish;
 import io.millrace.api.broker.Identity;
 import io.millrace.schemas.registry.ErrorCode;
+import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.SchemaSource;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * What one caller may do during one request. The subjects {@code T-key} and {@code T-value} follow the ACLs of topic
- * {@code T}. Any other subject follows those of a topic of its own name, which need not exist. Not thread-safe.
+ * {@code T}. Any other subject follows those of a topic of its own name, which need not exist. The context does not matter. Not thread-safe.
  */
 public final class Permissions {
 
@@ -80,8 +81,9 @@ public final class Permissions {
     }
 
     private static Wish onTopic(Operation operation, String subject) {
-        Matcher named = TOPIC_SUBJECT.matcher(subject);
-        return new Wish(operation.name(), "TOPIC", named.matches() ? named.group(1) : subject);
+        String name = QualifiedSubject.parse(subject).name();
+        Matcher named = TOPIC_SUBJECT.matcher(name);
+        return new Wish(operation.name(), "TOPIC", named.matches() ? named.group(1) : name);
     }
 
     private boolean allows(Wish action) {

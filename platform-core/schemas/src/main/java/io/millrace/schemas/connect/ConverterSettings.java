@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
@@ -27,6 +28,7 @@ final class ConverterSettings {
     private static final String OPEN_OBJECTS = "object.additional.properties";
     private static final String REPLACE_NULLS = "replace.null.with.default";
     private static final String VALIDATE_JSON = "json.fail.invalid.schema";
+    private static final String SKIP_RULES = "rule.executors._default_.disabled";
     private static final String TRUE = "(?i)true";
     private static final String FALSE = "(?i)false";
     private static final String BOOLEAN = "(?i)true|false";
@@ -42,6 +44,7 @@ final class ConverterSettings {
             Map.entry(AUTO_REGISTER, BOOLEAN),
             Map.entry(NORMALIZE, BOOLEAN),
             Map.entry(KEEP_NULLS, BOOLEAN),
+            Map.entry(SKIP_RULES, BOOLEAN),
             Map.entry("key.subject.name.strategy", STRATEGIES),
             Map.entry("value.subject.name.strategy", STRATEGIES),
             Map.entry("connect.meta.data", TRUE),
@@ -147,6 +150,19 @@ final class ConverterSettings {
 
     boolean validatesJson() {
         return flag(VALIDATE_JSON, false);
+    }
+
+    boolean isKey() {
+        return part.equals("key");
+    }
+
+    /** @throws DataException if there is a rule that would be skipped without the user's consent */
+    void requireNoRule(String schema, Optional<String> rule) {
+        if (rule.isPresent() && !flag(SKIP_RULES, false)) {
+            throw new DataException(schema + " has " + rule.get()
+                    + ", and this converter runs no rules; use Confluent's converter, or set " + SKIP_RULES
+                    + "=true to skip them");
+        }
     }
 
     String subject(String topic, RecordEncoder encoder) {

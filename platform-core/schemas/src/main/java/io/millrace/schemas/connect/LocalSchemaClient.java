@@ -1,9 +1,12 @@
 package io.millrace.schemas.connect;
 
-import io.millrace.schemas.format.ParsedSchema;
+import io.millrace.api.schema.SchemaId;
+import io.millrace.schemas.access.Permissions;
+import io.millrace.schemas.access.SchemaFinder;
 import io.millrace.schemas.registry.Registrar;
 import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.SchemaParser;
+import io.millrace.schemas.registry.SubjectVersion;
 import io.millrace.schemas.store.RegistryStore;
 import java.util.Optional;
 
@@ -11,21 +14,29 @@ import java.util.Optional;
 public record LocalSchemaClient(RegistryStore store, SchemaParser parser) implements SchemaClient {
 
     @Override
-    public int register(Registration registration) {
-        return store.write(state -> new Registrar(parser).register(state, registration))
-                .id();
+    public Registered register(Registration registration) {
+        return registered(store.write(state ->
+                new Registrar(parser).register(state, registration.withSubject(state.target(registration.subject())))));
     }
 
     @Override
-    public int lookUp(Registration registration) {
-        return store.read(state -> new Registrar(parser).lookUp(state, registration, false))
-                .id();
+    public Registered lookUp(Registration registration) {
+        return registered(store.read(state -> new Registrar(parser)
+                .lookUp(state, registration.withSubject(state.locate(registration.subject())), false)));
+    }
+
+    private static Registered registered(SubjectVersion version) {
+        return new Registered(version.id(), version.source().contract());
     }
 
     @Override
-    public Optional<ParsedSchema> byId(int id) {
-        return store.find(state -> state.versionsWithId(id).stream()
-                .findFirst()
-                .map(version -> parser.parseStored(state, version.source())));
+    public Optional<Fetched> byId(SchemaId id, String subject) {
+        return new SchemaFinder(store, new Permissions(null, null, ""))
+                .forRecord(
+                        id,
+                        subject,
+                        (state, version) -> new Fetched(
+                                parser.parseStored(state, version.resolvedSource()),
+                                version.source().contract()));
     }
 }

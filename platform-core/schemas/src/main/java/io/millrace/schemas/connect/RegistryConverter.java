@@ -1,5 +1,6 @@
 package io.millrace.schemas.connect;
 
+import io.millrace.api.schema.SchemaId;
 import io.millrace.api.schema.WireFormat;
 import io.millrace.schemas.avro.AvroSchema;
 import io.millrace.schemas.format.InvalidDataException;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -33,6 +36,8 @@ public final class RegistryConverter implements Converter {
 
     private record TopicSchema(String topic, Schema schema) {}
 
+    private record Input(String topic, SchemaId id) {}
+
     private record Output(Schema schema, int id, RecordEncoder writer) {}
 
     private final SchemaType type;
@@ -41,7 +46,7 @@ public final class RegistryConverter implements Converter {
     /** Spares a topic's records the comparison of schemas while they share one instance. */
     private final Map<String, Output> lastOutputs = new HashMap<>();
 
-    private final Map<Integer, RecordDecoder> inputs = new HashMap<>();
+    private final Map<Input, RecordDecoder> inputs = new HashMap<>();
     private ConverterSettings settings;
     private Supplier<SchemaClient> registry;
 
@@ -57,6 +62,15 @@ public final class RegistryConverter implements Converter {
         SchemaClient remote =
                 settings.urls().isEmpty() ? null : new RestSchemaClient(settings.urls(), settings.userInfo());
         registry = remote == null ? builtIn : () -> remote;
+    }
+
+    /** A header of the record's origin would take precedence over the id that this converter writes. */
+    @Override
+    public byte[] fromConnectData(String topic, Headers headers, Schema schema, Object value) {
+        if (headers != null) {
+            headers.remove(WireFormat.header(settings.isKey()));
+        }
+        return fromConnectData(topic, schema, value);
     }
 
     @Override
@@ -87,35 +101,49 @@ public final class RegistryConverter implements Converter {
             case PROTOBUF -> new ConnectToProtobuf(key.schema(), settings);
             case JSON -> new ConnectToJsonSchema(key.schema(), settings);
         };
-        Registration registration = new Registration(
+        Registration registration = Registration.of(
                 settings.subject(key.topic(), writer),
                 new SchemaSource(type, writer.schemaText(), List.of()),
-                settings.normalizes(),
-                0,
-                0);
-        int id = withRetries(
+                settings.normalizes());
+        SchemaClient.Registered version = withRetries(
                 client -> settings.registers() ? client.register(registration) : client.lookUp(registration));
-        return new Output(key.schema(), id, writer);
+        settings.requireNoRule(
+                "subject " + registration.subject(), version.contract().ruleOnWrite());
+        return new Output(key.schema(), version.id(), writer);
     }
 
     @Override
     public SchemaAndValue toConnectData(String topic, byte[] bytes) {
+        return toConnectData(topic, null, bytes);
+    }
+
+    @Override
+    public SchemaAndValue toConnectData(String topic, Headers headers, byte[] bytes) {
         if (bytes == null) {
             return SchemaAndValue.NULL;
         }
-        int id = WireFormat.schemaId(bytes)
-                .orElseThrow(() -> new DataException("a record of topic " + topic
-                        + " does not begin with a schema id; it was not written with a schema registry"));
+        Header header = headers == null ? null : headers.lastHeader(WireFormat.header(settings.isKey()));
+        byte[] idHeader = header == null ? null : header.value();
+        SchemaId id = WireFormat.schemaId(idHeader, bytes)
+                .orElseThrow(
+                        () -> new DataException(
+                                "a record of topic " + topic
+                                        + " has no schema id in its first bytes or in a header; it was not written with a schema registry"));
         try {
-            return cached(inputs, id, this::fetch).decode(WireFormat.payload(bytes));
+            return cached(inputs, new Input(topic, id), this::fetch)
+                    .decode(WireFormat.payload(WireFormat.join(idHeader, bytes)));
         } catch (InvalidDataException | InvalidSchemaException e) {
             throw new DataException("schema " + id + ": " + e.getMessage(), e);
         }
     }
 
-    private RecordDecoder fetch(int id) {
-        ParsedSchema schema = withRetries(client -> client.byId(id))
+    private RecordDecoder fetch(Input input) {
+        SchemaId id = input.id();
+        SchemaClient.Fetched fetched = withRetries(
+                        client -> client.byId(id, WireFormat.subject(input.topic(), settings.isKey())))
                 .orElseThrow(() -> new DataException("schema " + id + " does not exist"));
+        settings.requireNoRule("schema " + id, fetched.contract().ruleOnRead());
+        ParsedSchema schema = fetched.schema();
         if (schema.type() != type) {
             throw new DataException("schema " + id + " has the type " + schema.type() + ", not " + type);
         }

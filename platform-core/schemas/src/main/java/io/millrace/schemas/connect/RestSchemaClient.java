@@ -3,9 +3,10 @@ package io.millrace.schemas.connect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.schema.SchemaId;
 import io.millrace.schemas.format.Json;
-import io.millrace.schemas.format.ParsedSchema;
 import io.millrace.schemas.registry.Change;
+import io.millrace.schemas.registry.Contract;
 import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.Reference;
 import io.millrace.schemas.registry.Registration;
@@ -43,32 +44,36 @@ final class RestSchemaClient implements SchemaClient {
     }
 
     @Override
-    public int register(Registration registration) {
+    public Registered register(Registration registration) {
         return post(registration, "/versions");
     }
 
     @Override
-    public int lookUp(Registration registration) {
+    public Registered lookUp(Registration registration) {
         return post(registration, "");
     }
 
-    private int post(Registration registration, String suffix) {
-        return send(
+    private Registered post(Registration registration, String suffix) {
+        JsonNode version = send(
                         path(registration.subject()) + suffix + "?normalize=" + registration.normalize(),
                         registration.source().toJson())
                 .orElseThrow(() -> new RegistryException(
                         ErrorCode.SCHEMA_NOT_FOUND,
-                        "subject " + registration.subject() + " does not have the record's schema"))
-                .required("id")
-                .asInt();
+                        "subject " + registration.subject() + " does not have the record's schema"));
+        return new Registered(version.required("id").asInt(), Contract.fromJson(version));
     }
 
     @Override
-    public Optional<ParsedSchema> byId(int id) {
-        return send("/schemas/ids/" + id, null).map(SchemaSource::fromJson).map(source -> {
+    public Optional<Fetched> byId(SchemaId id, String subject) {
+        String path = id.isGuid()
+                ? "/schemas/guids/" + id
+                : "/schemas/ids/" + id + "?subject=" + URLEncoder.encode(subject, UTF_8);
+        return send(path, null).map(json -> {
+            SchemaSource source =
+                    SchemaSource.fromJson(json).resolvedIn(json.path("subject").asText(""));
             RegistryState referenced = new RegistryState();
             fetchReferences(source, referenced, new HashSet<>());
-            return new SchemaParser().parseStored(referenced, source);
+            return new Fetched(new SchemaParser().parseStored(referenced, source), source.contract());
         });
     }
 
@@ -80,7 +85,7 @@ final class RestSchemaClient implements SchemaClient {
                         .ifPresent(target -> {
                             state.apply(new Change.PutVersion(new SubjectVersion(
                                     reference.subject(), reference.version(), seen.size(), target, false, Map.of())));
-                            fetchReferences(target, state, seen);
+                            fetchReferences(target.resolvedIn(reference.subject()), state, seen);
                         });
             }
         }

@@ -4,7 +4,7 @@ package io.millrace.schemas.registry;
 public enum Mode {
     READWRITE,
     READONLY,
-    /** As the global mode, it also applies to subjects that have a mode of their own. */
+    /** Also applies to the subjects and contexts below its scope that have a mode of their own. */
     READONLY_OVERRIDE,
     /** Schemas are registered with their ids and versions, and without a compatibility check. */
     IMPORT

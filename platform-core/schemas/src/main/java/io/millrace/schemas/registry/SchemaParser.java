@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Parses schemas with their references, within fixed limits, and caches the most recently used. References resolve only
- * to registered versions, never to files or URLs. Thread-safe.
+ * to registered versions, never to files or URLs. Sources must be {@linkplain SchemaSource#resolvedIn resolved}. Thread-safe.
  */
 public final class SchemaParser {
 
@@ -104,7 +104,7 @@ public final class SchemaParser {
     }
 
     /** Returns the texts of all direct and indirect references by name, each after those that it references. */
-    private static Map<String, String> imports(RegistryState state, SchemaSource source) {
+    static Map<String, String> imports(RegistryState state, SchemaSource source) {
         Map<String, String> imports = new LinkedHashMap<>();
         collectImports(state, source, new HashSet<>(), imports);
         return imports;
@@ -134,7 +134,7 @@ public final class SchemaParser {
         SchemaSource source = state.version(reference.subject(), reference.version())
                 .orElseThrow(() ->
                         new RegistryException(ErrorCode.INVALID_SCHEMA, target + " does not exist; register it first"))
-                .source();
+                .resolvedSource();
         if (source.type() != type) {
             throw new RegistryException(ErrorCode.INVALID_SCHEMA, target + " is " + source.type() + ", not " + type);
         }

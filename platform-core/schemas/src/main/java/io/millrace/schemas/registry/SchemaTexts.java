@@ -23,30 +23,32 @@ final class SchemaTexts {
     }
 
     /** @throws RegistryException if the schema is invalid */
-    String choose(RegistryState state, SchemaSource source, boolean normalize) {
-        ParsedSchema given = parser.parseRequested(state, source, true);
+    String choose(RegistryState state, String subject, SchemaSource source, boolean normalize) {
+        ParsedSchema given = parser.parseRequested(state, source.resolvedIn(subject), true);
         ParsedSchema schema = normalize ? SchemaParser.guarded(source.type(), given::normalized) : given;
         Object form = schema.canonicalForm(normalize);
         // A form that is the text itself is found by the registry's index.
         if (form.equals(schema.text())
-                || candidates(state, source)
+                || candidates(state, subject, source)
                         .anyMatch(version -> version.source().text().equals(schema.text()))) {
             return schema.text();
         }
         Optional<Integer> hash = Optional.of(schema.canonicalForm(true).hashCode());
-        return candidates(state, source)
-                .filter(version -> hash.equals(hashes.computeIfAbsent(version.source(), stored -> hash(state, stored))))
-                .filter(version ->
-                        form.equals(parser.parseStored(state, version.source()).canonicalForm(normalize)))
+        return candidates(state, subject, source)
+                .filter(version -> hash.equals(
+                        hashes.computeIfAbsent(version.source(), _ -> hash(state, version.resolvedSource()))))
+                .filter(version -> form.equals(
+                        parser.parseStored(state, version.resolvedSource()).canonicalForm(normalize)))
                 .min(Comparator.comparingInt(SubjectVersion::id))
                 .map(version -> version.source().text())
                 .orElse(schema.text());
     }
 
-    /** Returns the versions that differ from the source at most in their text. */
-    private static Stream<SubjectVersion> candidates(RegistryState state, SchemaSource source) {
-        return state.subjects("")
-                .flatMap(subject -> state.versions(subject, true).stream())
+    /** Returns the context's versions that differ from the source at most in their text. */
+    private static Stream<SubjectVersion> candidates(RegistryState state, String subject, SchemaSource source) {
+        String context = QualifiedSubject.parse(subject).context();
+        return state.subjects(context.isEmpty() ? QualifiedSubject.DEFAULT_PREFIX : context)
+                .flatMap(other -> state.versions(other, true).stream())
                 .filter(version -> version.source().withText(source.text()).equals(source));
     }
 

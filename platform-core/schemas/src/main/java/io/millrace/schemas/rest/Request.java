@@ -3,12 +3,16 @@ package io.millrace.schemas.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.schema.SchemaId;
 import io.millrace.schemas.access.Permissions;
 import io.millrace.schemas.access.Permissions.Operation;
 import io.millrace.schemas.format.InvalidDataException;
 import io.millrace.schemas.format.Json;
 import io.millrace.schemas.format.TextFormat;
+import io.millrace.schemas.registry.Contract;
+import io.millrace.schemas.registry.ContractSyntax;
 import io.millrace.schemas.registry.ErrorCode;
+import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.Reference;
 import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.RegistryException;
@@ -16,22 +20,31 @@ import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SchemaSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The parts of a request. Each accessor throws a {@link RegistryException} if its part is malformed. */
 record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions permissions) {
 
-    Request {
-        // A subject may be qualified with the default context. Only so can a browser name the subjects "." and "..".
-        variables = variables.stream()
-                .map(text -> text.startsWith(":.:") ? text.substring(3) : text)
-                .toList();
+    private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    /** Returns the path's subject or context as it is stored, without following an alias. */
+    String scope() {
+        return QualifiedSubject.parse(variables.getFirst()).toString();
     }
 
-    /** Returns the path's subject, after checking that the caller may use it. */
+    /** Returns the path's subject as it is given, after checking that the caller may use it. */
     String subject(Operation operation) {
-        String subject = variables.getFirst();
+        permissions.require(operation, variables.getFirst());
+        return variables.getFirst();
+    }
+
+    /** Returns the subject that the path's stands for, after checking that the caller may use both. */
+    String subject(RegistryState state, Operation operation) {
+        String subject =
+                operation == Operation.DESCRIBE ? state.locate(subject(operation)) : state.target(subject(operation));
         permissions.require(operation, subject);
         return subject;
     }
@@ -50,9 +63,17 @@ record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions 
                                 + " or 'latest'"));
     }
 
-    /** Returns the path's schema id; 0, which no schema has, if it is not a number. */
-    int id() {
-        return integer(variables.getFirst()).orElse(0);
+    /** Returns the path's schema id; -1, which no schema has, if it is not a number. */
+    SchemaId id() {
+        return SchemaId.of(integer(variables.getFirst()).orElse(-1));
+    }
+
+    SchemaId guid() {
+        return SchemaId.of(guid(variables.getFirst()).orElseThrow(RegistryException::schemaNotFound));
+    }
+
+    private static Optional<UUID> guid(String text) {
+        return Optional.of(text).filter(GUID.asMatchPredicate()).map(UUID::fromString);
     }
 
     /** Ignores case, because Confluent's Python client sends {@code True} and {@code False}. */
@@ -65,8 +86,7 @@ record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions 
     }
 
     String prefix() {
-        // Clients send this wildcard to list the subjects of all contexts.
-        return call.parameter("subjectPrefix").orElse("").replaceFirst("^:\\*:", "");
+        return call.parameter("subjectPrefix").orElse("");
     }
 
     Optional<TextFormat> format() {
@@ -142,20 +162,46 @@ record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions 
     /** Returns the body as a schema for the path's subject, after checking that the caller may use both. */
     Registration registration(Operation operation) {
         String subject = subject(operation);
-        // Clients send the last four back when they copy a response.
-        JsonNode body = body("schema", "schemaType", "references", "id", "version", "subject", "guid", "ts", "deleted");
-        if (!body.path("schema").isTextual() || body.get("schema").textValue().isBlank()) {
+        // Clients send the last three back when they copy a response.
+        JsonNode body = body(
+                "schema",
+                "schemaType",
+                "references",
+                "metadata",
+                "ruleSet",
+                "propagateSchemaTags",
+                "id",
+                "version",
+                "guid",
+                "subject",
+                "ts",
+                "deleted");
+        ContractSyntax.checkMetadata("metadata", body.path("metadata"));
+        ContractSyntax.checkRuleSet("ruleSet", body.path("ruleSet"));
+        Contract contract = Contract.fromJson(body);
+        String text = body.path("schema").asText("");
+        if ((body.hasNonNull("schema") && !body.get("schema").isTextual())
+                || (text.isBlank() && contract.equals(Contract.NONE))) {
             throw new RegistryException(
                     ErrorCode.INVALID_SCHEMA,
                     "the field schema is required, and must be a string that holds the schema's text");
         }
         SchemaSource source = new SchemaSource(
                 SchemaSource.type(body.path("schemaType").asText("AVRO")),
-                body.get("schema").textValue(),
-                references(body.path("references")));
+                text.isBlank() ? "" : text,
+                references(body.path("references")),
+                contract);
         permissions.requireReferences(source);
         return new Registration(
-                subject, source, flag("normalize"), optionalNumber(body, "id"), optionalNumber(body, "version"));
+                subject,
+                source,
+                flag("normalize"),
+                optionalNumber(body, "id"),
+                body.path("version").intValue() == RegistryState.LATEST
+                        ? RegistryState.LATEST
+                        : optionalNumber(body, "version"),
+                guid(body.path("guid").asText()).orElse(null),
+                body.path("propagateSchemaTags").asBoolean());
     }
 
     private static List<Reference> references(JsonNode list) {
@@ -178,7 +224,7 @@ record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions 
     }
 
     /** Clients send 0 or -1 for an absent number. */
-    private static int optionalNumber(JsonNode body, String name) {
+    static int optionalNumber(JsonNode body, String name) {
         if (body.hasNonNull(name) && !body.get(name).isInt()) {
             throw new RegistryException(
                     ErrorCode.INVALID_REQUEST,

@@ -1,6 +1,7 @@
 package io.millrace.schemas.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Identity;
 import io.millrace.api.http.HttpAnswer;
@@ -9,9 +10,11 @@ import io.millrace.schemas.access.Permissions;
 import io.millrace.schemas.format.Json;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.SchemaParser;
+import io.millrace.schemas.store.KeyStore;
 import io.millrace.schemas.store.RegistryStore;
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Routes a request, and renders the result or the error. Thread-safe. */
 public final class RestApi {
@@ -23,15 +26,27 @@ public final class RestApi {
     private final Access access;
 
     /** @param access null if the node has no ACLs */
-    public RestApi(RegistryStore store, SchemaParser parser, Access access) {
+    public RestApi(RegistryStore store, KeyStore keys, SchemaParser parser, Access access, Supplier<String> clusterId) {
         this.access = access;
         new SubjectRoutes(store, parser).addTo(routes);
         new SchemaRoutes(store, parser).addTo(routes);
         new SettingRoutes(store).addTo(routes);
+        new KeyRoutes(keys).addTo(routes);
+        new ImportRoutes(store, keys, parser).addTo(routes);
+        routes.on("GET", "/v1/metadata/id", _ -> identity(clusterId.get()));
+    }
+
+    private static JsonNode identity(String clusterId) {
+        ObjectNode json = Json.object().put("id", "");
+        ObjectNode scope = json.putObject("scope");
+        scope.putArray("path");
+        scope.putObject("clusters").put("kafka-cluster", clusterId).put("schema-registry-cluster", "schema-registry");
+        return json;
     }
 
     /** @throws HttpError if there is no such route, or the media types are not supported */
-    public HttpAnswer handle(HttpCall call) throws IOException {
+    public HttpAnswer handle(HttpCall original) throws IOException {
+        HttpCall call = ContextPrefix.remove(original);
         Routes.Match match = routes.match(call);
         MediaTypes.checkContentType(call);
         Map<String, String> headers = Map.of(

@@ -3,9 +3,12 @@ package io.millrace.schemas.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.api.schema.SchemaId;
 import io.millrace.schemas.access.SchemaFinder;
 import io.millrace.schemas.format.Json;
 import io.millrace.schemas.format.SchemaType;
+import io.millrace.schemas.registry.IdMatch;
+import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SchemaParser;
@@ -13,6 +16,7 @@ import io.millrace.schemas.registry.SubjectVersion;
 import io.millrace.schemas.store.RegistryStore;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -39,11 +43,11 @@ final class SchemaRoutes {
                 .on(
                         "GET",
                         "/schemas/ids/*",
-                        request -> byId(request, (state, version) -> withoutSubject(state, version, request)))
+                        request -> byId(request, request.id(), (state, version) -> withMaxId(state, version, request)))
                 .on(
                         "GET",
                         "/schemas/ids/*/schema",
-                        request -> byId(request, (state, version) -> views.bare(state, version, request)))
+                        request -> byId(request, request.id(), (state, version) -> views.bare(state, version, request)))
                 .on(
                         "GET",
                         "/schemas/ids/*/subjects",
@@ -58,38 +62,86 @@ final class SchemaRoutes {
                                 .map(version -> Json.object()
                                         .put("subject", version.subject())
                                         .put("version", version.version()))))
-                .on("GET", "/contexts", _ -> Json.array().add("."));
+                .on(
+                        "GET",
+                        "/schemas/guids/*",
+                        request -> byId(
+                                request,
+                                request.guid(),
+                                (state, version) -> views.withoutSubject(state, version, request)))
+                .on("GET", "/schemas/guids/*/ids", this::idsOfGuid)
+                .on("GET", "/contexts", this::contexts);
+    }
+
+    private JsonNode contexts(Request request) {
+        String prefix = request.call().parameter("contextPrefix").orElse("");
+        return store.read(state -> request.page(state.contexts()
+                .filter(context -> context.isEmpty()
+                        || state.subjects(context).findAny().isEmpty()
+                        || state.subjects(context).anyMatch(request.permissions()::mayRead))
+                .map(QualifiedSubject::contextName)
+                .filter(name -> name.startsWith(prefix))
+                .map(TextNode::valueOf)));
     }
 
     private JsonNode schemas(Request request) {
-        return store.read(state -> request.page(state.subjects(request.prefix())
-                .filter(request.permissions()::mayRead)
-                .flatMap(subject -> {
-                    List<SubjectVersion> versions = state.versions(subject, request.flag("deleted"));
-                    return request.flag("latestOnly")
-                            ? versions.reversed().stream().limit(1)
-                            : versions.stream();
-                })
-                .map(version -> views.version(state, version, request))));
+        String ruleType = request.call().parameter("ruleType").orElse("");
+        return store.read(state -> {
+            Map<String, List<String>> aliases = request.flag("aliases") ? state.aliases() : Map.of();
+            return request.page(state.subjects(request.prefix())
+                    .filter(request.permissions()::mayRead)
+                    .flatMap(subject -> {
+                        List<SubjectVersion> versions = state.versions(subject, request.flag("deleted"));
+                        return request.flag("latestOnly")
+                                ? versions.reversed().stream().limit(1)
+                                : versions.stream();
+                    })
+                    .filter(version ->
+                            ruleType.isEmpty() || version.source().contract().hasRuleOfType(ruleType))
+                    .map(version -> {
+                        ObjectNode json = views.version(state, version, request);
+                        aliases.getOrDefault(version.subject(), List.of()).stream()
+                                .filter(request.permissions()::mayRead)
+                                .forEach(alias -> json.withArray("aliases").add(alias));
+                        return json;
+                    }));
+        });
     }
 
-    private JsonNode byId(Request request, BiFunction<RegistryState, SubjectVersion, JsonNode> view) {
+    private <T> T byId(Request request, SchemaId id, BiFunction<RegistryState, SubjectVersion, T> view) {
         return new SchemaFinder(store, request.permissions())
-                .byId(request.id(), view)
+                .forClient(id, subjectParameter(request), view)
                 .orElseThrow(RegistryException::schemaNotFound);
     }
 
-    private JsonNode withoutSubject(RegistryState state, SubjectVersion version, Request request) {
-        ObjectNode json = views.version(state, version, request).remove(List.of("subject", "version", "id", "deleted"));
-        return request.flag("fetchMaxId") ? json.put("maxId", state.highestId()) : json;
+    private static String subjectParameter(Request request) {
+        return request.call().parameter("subject").orElse("");
+    }
+
+    private JsonNode withMaxId(RegistryState state, SubjectVersion version, Request request) {
+        ObjectNode json = views.withoutSubject(state, version, request);
+        return request.flag("fetchMaxId") ? json.put("maxId", state.highestId(version.context())) : json;
+    }
+
+    private JsonNode idsOfGuid(Request request) {
+        return request.page(store.read(state -> state.versionsWith(request.guid())).stream()
+                .filter(version -> request.permissions().mayRead(version.subject()))
+                .sorted(Comparator.comparing(SubjectVersion::context))
+                .map(version -> Json.object()
+                        .put("context", QualifiedSubject.contextName(version.context()))
+                        .put("id", version.id()))
+                .distinct());
     }
 
     private Stream<SubjectVersion> usages(Request request) {
-        List<SubjectVersion> versions = store.read(state -> state.versionsWithId(request.id()));
-        if (versions.isEmpty()) {
+        IdMatch match = store.read(state -> IdMatch.forClient(state, request.id(), subjectParameter(request)));
+        if (match.versions().isEmpty()) {
             throw RegistryException.schemaNotFound();
         }
-        return versions.stream()
+        match.requireUnambiguous(request.id(), subjectParameter(request));
+        return match.versions().stream()
+                .filter(version ->
+                        version.context().equals(match.versions().getFirst().context()))
                 .filter(version -> request.selects(version.deleted())
                         && request.permissions().mayRead(version.subject()))
                 .sorted(Comparator.comparing(SubjectVersion::subject).thenComparing(SubjectVersion::version));

@@ -3,12 +3,14 @@ package io.millrace.schemas.rest;
 import static io.millrace.schemas.registry.RegistryState.GLOBAL;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.schemas.access.Permissions.Operation;
 import io.millrace.schemas.format.Json;
 import io.millrace.schemas.registry.CompatibilityLevel;
 import io.millrace.schemas.registry.Config;
 import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.Mode;
+import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.Settings;
 import io.millrace.schemas.store.RegistryStore;
@@ -16,10 +18,11 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code /config} and {@code /mode}, for the registry and for a subject. */
+/** {@code /config} and {@code /mode}, for a context and for a subject. */
 final class SettingRoutes {
 
-    private static final String LEVEL = "compatibilityLevel";
+    /** The name of {@link Config#LEVEL} in an update. */
+    private static final String UPDATED_LEVEL = "compatibility";
 
     private final RegistryStore store;
 
@@ -31,26 +34,17 @@ final class SettingRoutes {
         routes.on(
                         "GET",
                         "/config",
-                        _ -> store.read(state -> state.effectiveConfig(GLOBAL)).toJson(LEVEL))
+                        _ -> store.read(state -> state.effectiveConfig(GLOBAL)).toJson())
                 .on("PUT", "/config", request -> updateConfig(request, administered(request, GLOBAL)))
                 .on("DELETE", "/config", request -> deleteConfig(administered(request, GLOBAL)))
                 .on("GET", "/config/*", this::subjectConfig)
-                .on("PUT", "/config/*", request -> updateConfig(request, request.subject(Operation.ALTER_CONFIGS)))
-                .on("DELETE", "/config/*", request -> deleteConfig(request.subject(Operation.ALTER_CONFIGS)))
+                .on("PUT", "/config/*", request -> updateConfig(request, configured(request)))
+                .on("DELETE", "/config/*", request -> deleteConfig(configured(request)))
                 .on("GET", "/mode", _ -> json(store.read(state -> state.effectiveMode(GLOBAL))))
                 .on("PUT", "/mode", request -> setMode(request, administered(request, GLOBAL)))
                 .on("GET", "/mode/*", this::subjectMode)
-                .on(
-                        "PUT",
-                        "/mode/*",
-                        request -> setMode(
-                                request,
-                                administered(request, request.variables().getFirst())))
-                .on(
-                        "DELETE",
-                        "/mode/*",
-                        request -> deleteMode(
-                                administered(request, request.variables().getFirst())));
+                .on("PUT", "/mode/*", request -> setMode(request, administered(request, request.scope())))
+                .on("DELETE", "/mode/*", request -> deleteMode(administered(request, request.scope())));
     }
 
     private static String administered(Request request, String scope) {
@@ -58,36 +52,58 @@ final class SettingRoutes {
         return scope;
     }
 
+    private static String configured(Request request) {
+        if (QualifiedSubject.parse(request.scope()).isContext()) {
+            return administered(request, request.scope());
+        }
+        request.subject(Operation.ALTER_CONFIGS);
+        return request.scope();
+    }
+
+    /** Everybody may read the settings of a context. */
+    private static String described(Request request) {
+        if (!QualifiedSubject.parse(request.scope()).isContext()) {
+            request.subject(Operation.DESCRIBE);
+        }
+        return request.scope();
+    }
+
     private JsonNode subjectConfig(Request request) {
-        String subject = request.subject(Operation.DESCRIBE);
+        String subject = described(request);
         return store.read(state -> request.flag("defaultToGlobal")
                         ? Optional.of(state.effectiveConfig(subject))
                         : state.ownConfig(subject))
                 .orElseThrow(() -> new RegistryException(
                         ErrorCode.CONFIG_NOT_FOUND,
                         "Subject '" + subject + "' does not have subject-level compatibility configured"))
-                .toJson(LEVEL);
+                .toJson();
     }
 
     private JsonNode updateConfig(Request request, String scope) {
-        JsonNode body = request.body("compatibility", "normalize");
-        if (body.hasNonNull("normalize") && !body.get("normalize").isBoolean()) {
-            throw new RegistryException(ErrorCode.INVALID_REQUEST, "the field normalize must be true or false");
+        JsonNode body = request.body(
+                Stream.concat(Stream.of(UPDATED_LEVEL), Config.MEMBERS.stream()).toArray(String[]::new));
+        ObjectNode update = body.<ObjectNode>deepCopy().retain(Config.MEMBERS);
+        Stream.of(Config.LEVEL, "normalize")
+                .filter(name -> update.path(name).isNull())
+                .forEach(update::remove);
+        // Clients that modify a response send the level under its name there, too.
+        String level = body.hasNonNull(UPDATED_LEVEL) || update.isEmpty() ? UPDATED_LEVEL : Config.LEVEL;
+        if (body.hasNonNull(level) || update.isEmpty()) {
+            update.put(
+                    Config.LEVEL,
+                    constant(body, level, CompatibilityLevel.values(), ErrorCode.INVALID_COMPATIBILITY_LEVEL)
+                            .name());
         }
-        Boolean normalize = body.hasNonNull("normalize") ? body.get("normalize").booleanValue() : null;
-        CompatibilityLevel level = normalize != null && !body.hasNonNull("compatibility")
-                ? null
-                : constant(body, "compatibility", CompatibilityLevel.values(), ErrorCode.INVALID_COMPATIBILITY_LEVEL);
-        return store.write(state -> Settings.updateConfig(state, scope, new Config(level, normalize)))
-                .toJson("compatibility");
+        ObjectNode updated = store.write(state -> Settings.updateConfig(state, scope, update));
+        return updated.has(Config.LEVEL) ? updated.set(UPDATED_LEVEL, updated.remove(Config.LEVEL)) : updated;
     }
 
     private JsonNode deleteConfig(String scope) {
-        return store.write(state -> Settings.deleteConfig(state, scope)).toJson(LEVEL);
+        return store.write(state -> Settings.deleteConfig(state, scope)).toJson();
     }
 
     private JsonNode subjectMode(Request request) {
-        String subject = request.subject(Operation.DESCRIBE);
+        String subject = described(request);
         return json(store.read(state -> request.flag("defaultToGlobal")
                         ? Optional.of(state.effectiveMode(subject))
                         : state.ownMode(subject))

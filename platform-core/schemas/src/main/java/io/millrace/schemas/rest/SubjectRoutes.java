@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.schemas.access.Permissions.Operation;
 import io.millrace.schemas.format.Json;
+import io.millrace.schemas.registry.Contract;
 import io.millrace.schemas.registry.Decision;
 import io.millrace.schemas.registry.Deletions;
+import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.Registrar;
 import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.RegistryException;
@@ -16,8 +18,11 @@ import io.millrace.schemas.registry.SchemaParser;
 import io.millrace.schemas.registry.SubjectVersion;
 import io.millrace.schemas.store.RegistryStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** {@code /subjects} and {@code /compatibility}. */
 final class SubjectRoutes {
@@ -36,6 +41,7 @@ final class SubjectRoutes {
         routes.on("GET", "/subjects", this::subjects)
                 .on("POST", "/subjects/*", this::lookUp)
                 .on("DELETE", "/subjects/*", this::deleteSubject)
+                .on("GET", "/subjects/*/metadata", this::latestWithMetadata)
                 .on("GET", "/subjects/*/versions", this::versions)
                 .on("POST", "/subjects/*/versions", this::register)
                 .on(
@@ -62,17 +68,50 @@ final class SubjectRoutes {
     }
 
     private JsonNode versions(Request request) {
-        String subject = request.subject(Operation.DESCRIBE);
-        List<SubjectVersion> versions = store.read(state -> state.requireVersions(subject, request.selects(true)));
+        List<SubjectVersion> versions = store.read(
+                state -> state.requireVersions(request.subject(state, Operation.DESCRIBE), request.selects(true)));
         return request.page(versions.stream()
                 .filter(version -> request.selects(version.deleted()))
                 .map(version -> IntNode.valueOf(version.version())));
     }
 
     private JsonNode withVersion(Request request, BiFunction<RegistryState, SubjectVersion, JsonNode> view) {
-        String subject = request.subject(Operation.DESCRIBE);
         int number = request.version();
-        return store.read(state -> view.apply(state, state.requireVersion(subject, number, request.flag("deleted"))));
+        return store.read(state -> view.apply(
+                state,
+                state.requireVersion(request.subject(state, Operation.DESCRIBE), number, request.flag("deleted"))));
+    }
+
+    private JsonNode latestWithMetadata(Request request) {
+        List<String> keys = request.call().query().getOrDefault("key", List.of());
+        List<String> values = request.call().query().getOrDefault("value", List.of());
+        if (keys.size() != values.size()) {
+            throw new RegistryException(ErrorCode.INVALID_REQUEST, "each parameter key needs a parameter value");
+        }
+        Predicate<Contract> hasAll = contract -> contract.metadata() != null
+                && IntStream.range(0, keys.size())
+                        .allMatch(i -> contract.property(keys.get(i)).equals(Optional.of(values.get(i))));
+        return store.read(state ->
+                state
+                        .requireVersions(request.subject(state, Operation.DESCRIBE), request.flag("deleted"))
+                        .reversed()
+                        .stream()
+                        .filter(version -> hasAll.test(version.source().contract()))
+                        .findFirst()
+                        .map(version -> views.version(state, version, request))
+                        .orElseThrow(RegistryException::schemaNotFound));
+    }
+
+    private static Registration resolved(
+            RegistryState state, Registration registration, Request request, Operation operation) {
+        return registration.withSubject(request.subject(state, operation)).pinned(state);
+    }
+
+    /** A check predicts a registration, so it does not look into other contexts. */
+    private static Registration asWritten(RegistryState state, Registration candidate, Request request) {
+        String subject = state.target(candidate.subject());
+        request.permissions().require(Operation.DESCRIBE, subject);
+        return candidate.withSubject(subject).pinned(state);
     }
 
     private JsonNode referrers(Request request) {
@@ -90,48 +129,55 @@ final class SubjectRoutes {
     private JsonNode lookUp(Request request) {
         Registration registration = request.registration(Operation.DESCRIBE);
         return store.read(state -> views.version(
-                state, registrar.lookUp(state, registration.pinned(state), request.flag("deleted")), request));
+                state,
+                registrar.lookUp(
+                        state, resolved(state, registration, request, Operation.DESCRIBE), request.flag("deleted")),
+                request));
     }
 
     private JsonNode register(Request request) {
         Registration registration = request.registration(Operation.WRITE);
         SubjectVersion registered = store.write(state -> {
-            Decision<SubjectVersion> decision = registrar.register(state, registration.pinned(state));
+            Decision<SubjectVersion> decision =
+                    registrar.register(state, resolved(state, registration, request, Operation.WRITE));
             if (registration.id() > 0 && !decision.changes().isEmpty()) {
                 request.permissions().requireAdministration();
             }
             return decision;
         });
-        return Json.object().put("id", registered.id());
+        ObjectNode response = Json.object()
+                .put("id", registered.id())
+                .put("version", registered.version())
+                .put("guid", registered.guid().toString());
+        // A serializer must learn of the rules and tags that its schema has inherited.
+        boolean mayDiffer =
+                registration.propagatesTags() || !registered.source().contract().equals(Contract.NONE);
+        return mayDiffer ? response.setAll(registered.source().toJson()) : response;
     }
 
     private JsonNode deleteSubject(Request request) {
-        String subject = request.subject(Operation.DELETE);
-        List<Integer> deleted =
-                store.write(state -> Deletions.deleteSubject(state, subject, request.flag("permanent")));
+        List<Integer> deleted = store.write(state ->
+                Deletions.deleteSubject(state, request.subject(state, Operation.DELETE), request.flag("permanent")));
         return Json.array().addAll(deleted.stream().map(IntNode::valueOf).toList());
     }
 
     private JsonNode deleteVersion(Request request) {
-        String subject = request.subject(Operation.DELETE);
         int number = request.version();
-        return IntNode.valueOf(
-                store.write(state -> Deletions.deleteVersion(state, subject, number, request.flag("permanent"))));
+        return IntNode.valueOf(store.write(state -> Deletions.deleteVersion(
+                state, request.subject(state, Operation.DELETE), number, request.flag("permanent"))));
     }
 
     private JsonNode checkSubject(Request request) {
         Registration candidate = request.registration(Operation.DESCRIBE);
-        return verdict(
-                request,
-                store.read(state -> registrar.problems(
-                        state, candidate.subject(), candidate.pinned(state).source())));
+        return verdict(request, store.read(state -> registrar.problems(state, asWritten(state, candidate, request))));
     }
 
     private JsonNode checkVersion(Request request) {
         Registration candidate = request.registration(Operation.DESCRIBE);
         int number = request.version();
         return verdict(request, store.read(state -> {
-            List<SubjectVersion> versions = state.versions(candidate.subject(), false).reversed().stream()
+            Registration written = asWritten(state, candidate, request);
+            List<SubjectVersion> versions = state.versions(written.subject(), false).reversed().stream()
                     .filter(version -> number == RegistryState.LATEST || version.version() == number)
                     .limit(1)
                     .toList();
@@ -139,8 +185,7 @@ final class SubjectRoutes {
             if (versions.isEmpty() && number != RegistryState.LATEST) {
                 throw RegistryException.versionNotFound(number);
             }
-            return registrar.problems(
-                    state, candidate.subject(), candidate.pinned(state).source(), versions);
+            return registrar.problems(state, written, versions);
         }));
     }
 

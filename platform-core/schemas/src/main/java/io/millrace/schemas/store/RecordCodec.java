@@ -6,17 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.schemas.format.Json;
 import io.millrace.schemas.registry.Change;
-import io.millrace.schemas.registry.CompatibilityLevel;
 import io.millrace.schemas.registry.Config;
 import io.millrace.schemas.registry.ErrorCode;
+import io.millrace.schemas.registry.KeyId;
 import io.millrace.schemas.registry.Mode;
-import io.millrace.schemas.registry.Registrar;
+import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.RegistryState;
-import io.millrace.schemas.registry.SchemaSource;
 import io.millrace.schemas.registry.SubjectVersion;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,12 +31,12 @@ final class RecordCodec {
     /** A record without effect. */
     static final Entry NOOP = new Entry("{\"keytype\":\"NOOP\",\"magic\":0}".getBytes(UTF_8), null);
 
-    /** The subject of the NOOP record that holds the highest id. Other registries skip NOOP records. */
+    /** The subject of the NOOP record that holds a context's highest id. Other registries skip NOOP records. */
     private static final String HIGHEST_ID = "millrace.highest.id";
 
     private static final Set<String> KEY_TYPES = Set.of("SCHEMA", "CONFIG", "MODE", "DELETE_SUBJECT", "NOOP");
-    private static final Set<String> VERSION_MEMBERS =
-            Set.of("subject", "version", "id", "schemaType", "references", "schema", "deleted");
+    /** The member {@code type} of the keys in the topic of a DEK registry, and of the NOOP records that hold such keys. */
+    private static final Set<String> ENCRYPTION_KEY_TYPES = Set.of("KEK", "DEK");
 
     /**
      * The keys that another registry wrote with different bytes, by the key that this one writes. Compaction compares
@@ -87,8 +85,9 @@ final class RecordCodec {
 
     private Optional<Change> decode(JsonNode key, String spelling, byte[] valueBytes) {
         String subject = key.path("subject").asText(RegistryState.GLOBAL);
-        String type = key.path("keytype").asText();
-        if (Registrar.hasContext(subject) || !KEY_TYPES.contains(type)) {
+        boolean isEncryptionKey = ENCRYPTION_KEY_TYPES.contains(key.path("type").asText());
+        String type = isEncryptionKey ? "KEY" : key.path("keytype").asText();
+        if (!isEncryptionKey && !KEY_TYPES.contains(type)) {
             return Optional.empty();
         }
         JsonNode value = valueBytes == null ? null : Json.parse(valueBytes);
@@ -97,8 +96,9 @@ final class RecordCodec {
                 value == null
                         ? new Change.RemoveVersion(
                                 subject, key.required("version").asInt())
-                        : new Change.PutVersion(version(value));
-            case "CONFIG" -> new Change.PutConfig(subject, value == null ? null : config(value));
+                        : new Change.PutVersion(SubjectVersion.fromJson(value));
+            case "CONFIG" -> new Change.PutConfig(subject, value == null ? null : Config.fromJson(value));
+            case "KEY" -> new Change.PutKey(KeyId.fromJson(key), value == null ? null : value.toString());
             case "MODE" ->
                 new Change.PutMode(
                         subject,
@@ -109,8 +109,10 @@ final class RecordCodec {
                         : new Change.DeleteSubject(
                                 subject, value.required("version").asInt());
             default ->
-                subject.equals(HIGHEST_ID) && value != null
-                        ? new Change.PutHighestId(value.required("id").asInt())
+                QualifiedSubject.parse(subject).name().equals(HIGHEST_ID) && value != null
+                        ? new Change.PutHighestId(
+                                QualifiedSubject.parse(subject).context(),
+                                value.required("id").asInt())
                         : null;
         };
         if (change != null && value != null) {
@@ -124,48 +126,26 @@ final class RecordCodec {
         return Optional.ofNullable(change);
     }
 
-    private static SubjectVersion version(JsonNode value) {
-        SchemaSource source = SchemaSource.fromJson(value);
-        Map<String, JsonNode> extensions = new HashMap<>();
-        for (Map.Entry<String, JsonNode> member : value.properties()) {
-            if (!VERSION_MEMBERS.contains(member.getKey())) {
-                extensions.put(member.getKey(), member.getValue());
-            }
-        }
-        return new SubjectVersion(
-                value.required("subject").asText(),
-                integer(value, "version"),
-                integer(value, "id"),
-                source,
-                value.path("deleted").asBoolean(),
-                Map.copyOf(extensions));
-    }
-
-    private static int integer(JsonNode value, String member) {
-        if (!value.path(member).isInt()) {
-            throw new IllegalArgumentException("its " + member + " is not an integer");
-        }
-        return value.get(member).intValue();
-    }
-
-    private static Config config(JsonNode value) {
-        return new Config(
-                value.hasNonNull("compatibilityLevel")
-                        ? CompatibilityLevel.valueOf(
-                                value.get("compatibilityLevel").asText())
-                        : null,
-                value.hasNonNull("normalize") ? value.get("normalize").asBoolean() : null);
-    }
-
     List<Entry> encode(Change change) {
         String key = key(change).toString();
         List<Entry> entries = new ArrayList<>();
+        if (change instanceof Change.PutVersion(SubjectVersion version)
+                && !version.context().isEmpty()) {
+            entries.add(contextEntry(version.context()));
+        }
         otherSpellings
                 .getOrDefault(key, Set.of())
                 .forEach(spelling -> entries.add(new Entry(spelling.getBytes(UTF_8), null)));
         ObjectNode value = value(change);
         entries.add(new Entry(key.getBytes(UTF_8), value == null ? null : Json.bytes(value)));
         return entries;
+    }
+
+    /** Confluent's registry finds only the contexts that have this record. */
+    private static Entry contextEntry(String context) {
+        ObjectNode value = Json.object().put("tenant", "default").put("context", QualifiedSubject.contextName(context));
+        ObjectNode key = Json.object().put("keytype", "CONTEXT").setAll(value);
+        return new Entry(Json.bytes(key.put("magic", 0)), Json.bytes(value));
     }
 
     private static ObjectNode key(Change change) {
@@ -175,7 +155,13 @@ final class RecordCodec {
             case Change.PutConfig(String scope, Config _) -> key("CONFIG", scope);
             case Change.PutMode(String scope, Mode _) -> key("MODE", scope);
             case Change.DeleteSubject(String subject, int _) -> key("DELETE_SUBJECT", subject);
-            case Change.PutHighestId _ -> key("NOOP", HIGHEST_ID);
+            case Change.PutHighestId(String context, int _) -> key("NOOP", context + HIGHEST_ID);
+            case Change.PutKey(KeyId id, String _) ->
+                Json.object()
+                        .put("keytype", "NOOP")
+                        .put("magic", 0)
+                        .put("type", id.isKek() ? "KEK" : "DEK")
+                        .setAll(id.toJson());
         };
     }
 
@@ -198,13 +184,13 @@ final class RecordCodec {
         return switch (change) {
             case Change.PutVersion(SubjectVersion version) -> value(version);
             case Change.RemoveVersion _ -> null;
-            case Change.PutConfig(String _, Config config) ->
-                config == null ? null : config.toJson("compatibilityLevel");
+            case Change.PutConfig(String _, Config config) -> config == null ? null : config.toJson();
             case Change.PutMode(String _, Mode mode) ->
                 mode == null ? null : Json.object().put("mode", mode.name());
             case Change.DeleteSubject(String subject, int version) ->
                 Json.object().put("subject", subject).put("version", version);
-            case Change.PutHighestId(int id) -> Json.object().put("id", id);
+            case Change.PutHighestId(String _, int id) -> Json.object().put("id", id);
+            case Change.PutKey(KeyId _, String json) -> json == null ? null : (ObjectNode) Json.parse(json);
         };
     }
 

@@ -3,12 +3,16 @@ package io.millrace.schemas.store;
 import io.millrace.schemas.registry.Change;
 import io.millrace.schemas.registry.Decision;
 import io.millrace.schemas.registry.ErrorCode;
+import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SubjectVersion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -21,7 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +55,7 @@ public final class RegistryStore implements AutoCloseable {
     private final SchemaLog log;
     private final Backoff backoff;
     private final String takeOverAdvice;
+    private final SizeLimit limit;
     private final Replica replica = new Replica();
 
     private final Lock readerLock = new ReentrantLock();
@@ -66,14 +70,26 @@ public final class RegistryStore implements AutoCloseable {
     private final Lock writerLock = new ReentrantLock(true);
     /** Whether this node was the log's writer when it last tried. Guarded by the writer lock. */
     private boolean isWriter;
-    /** The highest id of the writers before this one. Guarded by the writer lock. */
-    private int inheritedId;
+    /** The highest ids of the writers before this one, by context. Guarded by the writer lock. */
+    private Map<String, Integer> inheritedIds = Map.of();
+    /** Whether the size limit rejected a write, and none has succeeded since. */
+    private volatile boolean isFull;
 
     /** @param takeOverAdvice the error for a write to a log that another registry has filled; null to allow it */
-    public RegistryStore(SchemaLog log, Backoff backoff, String takeOverAdvice) {
+    public RegistryStore(SchemaLog log, Backoff backoff, String takeOverAdvice, SizeLimit limit) {
         this.log = log;
         this.backoff = backoff;
         this.takeOverAdvice = takeOverAdvice;
+        this.limit = limit;
+    }
+
+    public SizeLimit limit() {
+        return limit;
+    }
+
+    /** Describes a size near the limit, as far as this node has read the log. Does not block. */
+    public Optional<String> sizeWarning() {
+        return limit.warning(replica.bytes(), isFull);
     }
 
     /** Runs a query that sees every write that has returned on any node. It must not keep the state. */
@@ -150,7 +166,7 @@ public final class RegistryStore implements AutoCloseable {
      */
     public <T> T write(Function<RegistryState, Decision<T>> command) {
         // Serializers register their schema on every start, which must not take the log from another node.
-        Decision<T> preview = read(command);
+        Decision<T> preview = read(state -> decide(command, state));
         if (preview.changes().isEmpty()) {
             return preview.result();
         }
@@ -179,41 +195,69 @@ public final class RegistryStore implements AutoCloseable {
             throw new RegistryException(ErrorCode.NOT_PERMITTED, takeOverAdvice);
         }
         if (!isWriter) {
-            inheritedId = log.fenceOtherWriters();
+            inheritedIds = log.fenceOtherWriters();
             isWriter = true;
         }
-        int loggedId = read(RegistryState::highestId);
-        if (loggedId < inheritedId) {
-            LOG.error(
-                    "the schema topic was deleted or has lost records: ids up to {} were assigned, but its highest is"
-                            + " {}; records with the lost ids cannot be read until their schemas are imported again",
-                    inheritedId,
-                    loggedId);
-            replica.apply(List.of(new Change.PutHighestId(inheritedId)));
-        }
-        Decision<T> decision = peek(state -> withHighestId(command.apply(state), state));
+        catchUp();
+        inheritedIds.forEach(this::restoreHighestId);
+        Decision<T> decision = peek(state -> withHighestIds(decide(command, state), state));
         if (!decision.changes().isEmpty()) {
             isWriter = false;
             if (!log.append(decision.changes())) {
                 return Optional.empty();
             }
             isWriter = true;
+            isFull = false;
             catchUp();
         }
         return Optional.of(decision);
     }
 
-    private static <T> Decision<T> withHighestId(Decision<T> decision, RegistryState state) {
+    private <T> Decision<T> decide(Function<RegistryState, Decision<T>> command, RegistryState state) {
+        Decision<T> decision = command.apply(state);
+        try {
+            limit.check(state, decision.changes());
+        } catch (RegistryException e) {
+            isFull = true;
+            throw e;
+        }
+        return decision;
+    }
+
+    private void restoreHighestId(String context, int inheritedId) {
+        int loggedId = peek(state -> state.highestId(context));
+        if (loggedId < inheritedId) {
+            LOG.error(
+                    "the schema topic was deleted or has lost records: ids up to {} were assigned in context {}, but its highest is {}; records with the lost ids cannot be read until their schemas are imported again",
+                    inheritedId,
+                    QualifiedSubject.contextName(context),
+                    loggedId);
+            replica.apply(List.of(new Change.PutHighestId(context, inheritedId)));
+        }
+    }
+
+    /** Begins a write with the highest ids of the default context and of those whose versions it changes. */
+    private static <T> Decision<T> withHighestIds(Decision<T> decision, RegistryState state) {
         if (decision.changes().isEmpty()) {
             return decision;
         }
-        int highestId = decision.changes().stream()
-                .mapToInt(change -> change instanceof Change.PutVersion(SubjectVersion version) ? version.id() : 0)
-                .reduce(state.highestId(), Math::max);
-        return new Decision<>(
-                decision.result(),
-                Stream.concat(Stream.of(new Change.PutHighestId(highestId)), decision.changes().stream())
-                        .toList());
+        Map<String, Integer> ids = new TreeMap<>(Map.of(QualifiedSubject.DEFAULT_CONTEXT, 0));
+        for (Change change : decision.changes()) {
+            switch (change) {
+                case Change.PutVersion(SubjectVersion version) -> ids.merge(version.context(), version.id(), Math::max);
+                case Change.RemoveVersion(String subject, int _) ->
+                    ids.putIfAbsent(QualifiedSubject.parse(subject).context(), 0);
+                case Change.PutHighestId(String context, int id) -> ids.merge(context, id, Math::max);
+                default -> {}
+            }
+        }
+        List<Change> changes = new ArrayList<>();
+        ids.forEach(
+                (context, id) -> changes.add(new Change.PutHighestId(context, Math.max(id, state.highestId(context)))));
+        decision.changes().stream()
+                .filter(change -> !(change instanceof Change.PutHighestId))
+                .forEach(changes::add);
+        return new Decision<>(decision.result(), changes);
     }
 
     /** Concurrent callers share a read of the log, but only one that began after they arrived. */

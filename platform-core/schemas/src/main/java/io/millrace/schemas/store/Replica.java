@@ -16,6 +16,8 @@ final class Replica implements SchemaLog.Reader {
     private RegistryState state = new RegistryState();
     private boolean hasChanges;
     private boolean hasOwnChanges;
+    /** Read without the lock, for which a health check must not wait. */
+    private volatile long bytes;
 
     <T> T query(Function<RegistryState, T> query) {
         lock.readLock().lock();
@@ -24,6 +26,10 @@ final class Replica implements SchemaLog.Reader {
         } finally {
             lock.readLock().unlock();
         }
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     /** Whether only another registry has written to the log. It may still be running, and cannot be fenced. */
@@ -53,6 +59,7 @@ final class Replica implements SchemaLog.Reader {
         lock.writeLock().lock();
         try {
             update.run();
+            bytes = state.bytes();
         } finally {
             lock.writeLock().unlock();
         }

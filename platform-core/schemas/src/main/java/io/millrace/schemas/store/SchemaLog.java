@@ -2,6 +2,7 @@ package io.millrace.schemas.store;
 
 import io.millrace.schemas.registry.Change;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The ordered log of changes that all nodes share. Only the node that last called {@link #fenceOtherWriters} can append.
@@ -26,9 +27,9 @@ public interface SchemaLog extends AutoCloseable {
      * Creates the log if necessary, and makes this node its only writer. An earlier writer's append is then either
      * readable or will never be.
      *
-     * @return the highest id that earlier writers assigned, even if the log has lost their records since
+     * @return by context, the highest id that earlier writers assigned, even if the log has lost their records since
      */
-    int fenceOtherWriters();
+    Map<String, Integer> fenceOtherWriters();
 
     /**
      * Appends all changes or none, durably.

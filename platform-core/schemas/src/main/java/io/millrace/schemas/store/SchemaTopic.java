@@ -57,7 +57,7 @@ public final class SchemaTopic implements SchemaLog {
     /** Used only by the reading thread. */
     private Reader reader;
     /** From the second topic. Used only by the writing thread. */
-    private int highestId;
+    private final Map<String, Integer> assignedIds = new HashMap<>();
 
     /** @param broker the settings with which a Kafka client reaches the broker */
     public SchemaTopic(String topic, Map<String, String> broker) {
@@ -76,7 +76,7 @@ public final class SchemaTopic implements SchemaLog {
             codec.forgetUnreadableRecords();
             reader.reset();
         });
-        highestIdReader = new TableReader(highestIds, 1, consumers, this::applyHighestIds, () -> highestId = 0);
+        highestIdReader = new TableReader(highestIds, 1, consumers, this::applyHighestIds, assignedIds::clear);
     }
 
     private Producer<byte[], byte[]> producer(Map<String, Object> transactional) {
@@ -121,7 +121,7 @@ public final class SchemaTopic implements SchemaLog {
     }
 
     @Override
-    public int fenceOtherWriters() {
+    public Map<String, Integer> fenceOtherWriters() {
         writer.close();
         try {
             // Look first: a user without the CREATE permission may still use existing topics.
@@ -137,20 +137,20 @@ public final class SchemaTopic implements SchemaLog {
                 if (writer.commit(List.of(record(schemas, RecordCodec.NOOP)), null)
                         && highestIdReader.checkIdentity()) {
                     highestIdReader.readToEnd(0);
-                    return highestId;
+                    return Map.copyOf(assignedIds);
                 }
             }
             writer.close();
         } catch (KafkaException | IllegalStateException e) {
             abandonWrite(e);
         }
-        return 0;
+        return Map.of();
     }
 
     private void applyHighestIds(ConsumerRecords<byte[], byte[]> records) {
         for (Change change : decode(new RecordCodec(), records)) {
-            if (change instanceof Change.PutHighestId(int id)) {
-                highestId = Math.max(highestId, id);
+            if (change instanceof Change.PutHighestId(String context, int id)) {
+                assignedIds.merge(context, id, Math::max);
             }
         }
     }

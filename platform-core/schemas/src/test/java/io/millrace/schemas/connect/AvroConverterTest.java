@@ -5,6 +5,7 @@ import static io.millrace.schemas.connect.EveryType.ROW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.schema.SchemaId;
 import io.millrace.api.schema.WireFormat;
 import io.millrace.schemas.avro.AvroSchema;
 import io.millrace.schemas.format.SchemaType;
@@ -39,8 +40,8 @@ class AvroConverterTest {
         byte[] bytes = converter().fromConnectData("orders", ROW, row);
 
         assertThat(converter().toConnectData("orders", bytes)).isEqualTo(new SchemaAndValue(ROW, row));
-        GenericDatumReader<Object> avro =
-                new GenericDatumReader<>(((AvroSchema) registry.byId(1).orElseThrow()).avro());
+        GenericDatumReader<Object> avro = new GenericDatumReader<>(
+                ((AvroSchema) registry.byId(SchemaId.of(1), "").orElseThrow().schema()).avro());
         assertThat(avro.read(null, DecoderFactory.get().binaryDecoder(bytes, 5, bytes.length - 5, null))
                         .toString())
                 .contains("\"tiny\": -128, \"small\": 300, \"order_total2\": null", "\"to\": null");
@@ -87,7 +88,8 @@ class AvroConverterTest {
               {"name":"price","type":{"type":"fixed","name":"Price","size":2,"logicalType":"decimal","precision":4,"scale":1}},
               {"name":"either","type":["null","int","string"]}]}\
             """;
-        int id = registry.register(Registration.of("events", new SchemaSource(SchemaType.AVRO, schema, List.of())));
+        int id = registry.register(Registration.of("events", new SchemaSource(SchemaType.AVRO, schema, List.of())))
+                .id();
 
         Object value = converter()
                 .toConnectData("t", WireFormat.frame(id, HexFormat.of().parseHex("02" + "000f" + "040278")))

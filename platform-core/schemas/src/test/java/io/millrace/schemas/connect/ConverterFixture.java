@@ -1,8 +1,11 @@
 package io.millrace.schemas.connect;
 
+import io.millrace.api.schema.SchemaId;
 import io.millrace.api.schema.WireFormat;
+import io.millrace.schemas.format.Json;
 import io.millrace.schemas.format.ParsedSchema;
 import io.millrace.schemas.format.SchemaType;
+import io.millrace.schemas.registry.Contract;
 import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.SchemaParser;
 import io.millrace.schemas.registry.SchemaSource;
@@ -37,12 +40,25 @@ final class ConverterFixture {
 
     /** Single quotes stand for double quotes. */
     int register(String schema) {
-        return registry.register(
-                Registration.of("subject-" + subjects++, new SchemaSource(type, schema.replace('\'', '"'), List.of())));
+        return registry.register(Registration.of(
+                        "subject-" + subjects++, new SchemaSource(type, schema.replace('\'', '"'), List.of())))
+                .id();
+    }
+
+    /** @param contract the members {@code metadata} and {@code ruleSet} */
+    int register(String subject, String schema, String contract) {
+        return registry.register(Registration.of(
+                        subject,
+                        new SchemaSource(
+                                type,
+                                schema.replace('\'', '"'),
+                                List.of(),
+                                Contract.fromJson(Json.parse(contract.replace('\'', '"'))))))
+                .id();
     }
 
     ParsedSchema schema(int id) {
-        return registry.byId(id).orElseThrow();
+        return registry.byId(SchemaId.of(id), "").orElseThrow().schema();
     }
 
     SchemaAndValue read(int id, byte[] payload, String... settings) {

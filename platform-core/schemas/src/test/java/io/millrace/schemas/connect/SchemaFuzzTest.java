@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.schema.JsonStyle;
+import io.millrace.api.schema.SchemaId;
 import io.millrace.api.schema.WireFormat;
 import io.millrace.schemas.format.InvalidDataException;
 import io.millrace.schemas.format.ParsedSchema;
@@ -108,14 +109,15 @@ class SchemaFuzzTest {
         LocalSchemaClient registry = new LocalSchemaClient(new InMemoryTopic().startNode(), new SchemaParser());
         int id;
         try {
-            id = registry.register(Registration.of("damaged", new SchemaSource(type, text, List.of())));
+            id = registry.register(Registration.of("damaged", new SchemaSource(type, text, List.of())))
+                    .id();
         } catch (RegistryException _) {
             return false;
         }
         rejecting(
                 RegistryException.class,
                 () -> registry.register(Registration.of("damaged", new SchemaSource(type, original, List.of()))));
-        ParsedSchema schema = registry.byId(id).orElseThrow();
+        ParsedSchema schema = registry.byId(SchemaId.of(id), "").orElseThrow().schema();
         Arrays.stream(TextFormat.values()).forEach(schema::text);
         RegistryConverter converter = new RegistryConverter(type, () -> registry);
         converter.configure(Map.of(), false);

@@ -149,8 +149,7 @@ class EquivalentSchemasTest {
     }
 
     private SubjectVersion register(String subject, SchemaSource source, boolean normalize) {
-        Decision<SubjectVersion> decision =
-                registrar.register(state, new Registration(subject, source, normalize, 0, 0));
+        Decision<SubjectVersion> decision = registrar.register(state, Registration.of(subject, source, normalize));
         decision.changes().forEach(state::apply);
         return decision.result();
     }

@@ -1,49 +1,34 @@
 package io.millrace.schemas.rest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.api.http.HttpAnswer;
-import io.millrace.api.http.HttpCall;
-import io.millrace.schemas.format.Json;
-import io.millrace.schemas.registry.SchemaParser;
-import io.millrace.schemas.store.InMemoryTopic;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The expected responses are those of Confluent's API reference. Single quotes stand for double quotes. */
-class RestApiTest {
+class RestApiTest extends RestFixture {
 
     private static final String ID = "{'name':'id','type':'long'}";
     private static final String NOTE = "{'name':'note','type':'string'}";
     private static final String NOTE_WITH_DEFAULT = "{'name':'note','type':'string','default':''}";
 
-    private final RestApi api = new RestApi(new InMemoryTopic().startNode(), new SchemaParser(), null);
-
     @Test
     void aSchemaHasOneIdInAllSubjectsAndIsRegisteredOnce() {
         assertThat(ok("POST /subjects/a/versions", schema("{'type': 'string'}")))
-                .isEqualTo("{'id':1}");
+                .startsWith("{'id':1,");
         assertThat(ok("POST /subjects/a/versions?normalize=False", schema("'string'")))
-                .isEqualTo("{'id':1}");
-        assertThat(ok("POST /subjects/b/versions", schema("'string'"))).isEqualTo("{'id':1}");
+                .startsWith("{'id':1,");
+        assertThat(ok("POST /subjects/b/versions", schema("'string'"))).startsWith("{'id':1,");
 
         assertThat(ok("GET /subjects/a/versions")).isEqualTo("[1]");
         assertThat(ok("GET /subjects/a/versions/latest"))
-                .isEqualTo("{'subject':'a','version':1,'id':1,'schema':'\\'string\\''}");
+                .startsWith("{'subject':'a','version':1,'id':1,'schema':'\\'string\\'','guid':");
         assertThat(ok("POST /subjects/b", schema("'string'"))).startsWith("{'subject':'b','version':1,'id':1,");
-        assertThat(ok("GET /schemas/ids/1")).isEqualTo("{'schema':'\\'string\\''}");
+        assertThat(ok("GET /schemas/ids/1")).startsWith("{'schema':'\\'string\\'','guid':");
         assertThat(ok("GET /schemas/ids/1/schema")).isEqualTo("'string'");
         assertThat(ok("GET /schemas/ids/1/versions"))
                 .isEqualTo("[{'subject':'a','version':1},{'subject':'b','version':1}]");
@@ -61,7 +46,7 @@ class RestApiTest {
                 .contains("'id':1");
         ok("PUT /config", "{'normalize':true}");
         assertThat(ok("POST /subjects/a/versions", schema("{'type':'int','y':2,'x':1}")))
-                .isEqualTo("{'id':1}");
+                .startsWith("{'id':1,");
         assertThat(ok("GET /config")).isEqualTo("{'compatibilityLevel':'BACKWARD','normalize':true}");
     }
 
@@ -88,7 +73,7 @@ class RestApiTest {
                 .startsWith("409 ")
                 .endsWith("field note: it has no default in the new schema and is missing in version 1");
         ok("DELETE /config/a");
-        assertThat(ok("POST /subjects/a/versions", order(ID, NOTE))).isEqualTo("{'id':3}");
+        assertThat(ok("POST /subjects/a/versions", order(ID, NOTE))).startsWith("{'id':3,");
     }
 
     @Test
@@ -104,7 +89,7 @@ class RestApiTest {
         assertThat(ok("GET /subjects?deleted=true")).isEqualTo("['a']");
         ok("GET /schemas/ids/1");
 
-        assertThat(ok("POST /subjects/a/versions", order(ID))).isEqualTo("{'id':1}");
+        assertThat(ok("POST /subjects/a/versions", order(ID))).startsWith("{'id':1,");
         assertThat(ok("GET /subjects/a/versions")).isEqualTo("[2]");
         assertThat(ok("DELETE /subjects/a/versions/latest")).isEqualTo("2");
         assertThat(ok("DELETE /subjects/a?permanent=true")).isEqualTo("[1,2]");
@@ -138,8 +123,8 @@ class RestApiTest {
         assertThat(error("POST /subjects/a/versions", imported)).startsWith("42205");
         ok("PUT /mode", "{'mode':'IMPORT'}");
 
-        assertThat(ok("POST /subjects/a/versions", imported)).isEqualTo("{'id':100}");
-        assertThat(ok("POST /subjects/a/versions", imported)).isEqualTo("{'id':100}");
+        assertThat(ok("POST /subjects/a/versions", imported)).startsWith("{'id':100,");
+        assertThat(ok("POST /subjects/a/versions", imported)).startsWith("{'id':100,");
         assertThat(error("POST /subjects/b/versions", imported.replace("int", "long")))
                 .isEqualTo("42205 id 100 already belongs to a different schema");
         assertThat(error("POST /subjects/a/versions", imported.replace("100", "7")))
@@ -147,7 +132,7 @@ class RestApiTest {
         assertThat(error("POST /subjects/b/versions", schema("'long'"))).contains("needs an id");
 
         ok("PUT /mode", "{'mode':'READWRITE'}");
-        assertThat(ok("POST /subjects/a/versions", schema("'long'"))).isEqualTo("{'id':101}");
+        assertThat(ok("POST /subjects/a/versions", schema("'long'"))).startsWith("{'id':101,");
         assertThat(ok("GET /subjects/a/versions")).isEqualTo("[4,5]");
         assertThat(error("PUT /mode", "{'mode':'IMPORT'}")).startsWith("42205");
     }
@@ -176,6 +161,13 @@ class RestApiTest {
         GET /subjects?deleted=maybe       |                                                | 422 the parameter deleted
         PUT /config                       | {'compatibility':'SIDEWAYS'}                   | 42203
         PUT /config                       | {'compatibility':'FULL','alias':'b'}           | 422 the field alias
+        PUT /config                       | {'validateFields':true}                        | 422 the setting validateFields
+        PUT /config                       | {'defaultMetadata':{'tags':1}}                 | 422 the field defaultMetadata.tags
+        PUT /config                       | {}                                             | 42203
+        POST /subjects/a/versions         | {'schema':'1','schemaTagsToAdd':[1]}           | 422 the field schemaTagsToAdd
+        POST /subjects/a/versions         | {'ruleSet':{'domainRules':[{'name':'r'}]}}     | 422 the field ruleSet.domainRules needs a type
+        POST /subjects/b/versions         | {'metadata':{'properties':{'a':'b'}}}          | 42201
+        GET /schemas/guids/x              |                                                | 40403
         PUT /mode                         | {'mode':'FORWARD'}                             | 42204
         POST /subjects/a/versions         | {'schema':'{'}                                 | 42201
         POST /subjects/a/versions         | {'schema':'\\'Missing\\''}                     | 42201
@@ -184,8 +176,8 @@ class RestApiTest {
         POST /subjects/a/versions         | {'schema':'1','ruleSet':{'domainRules':[1]}}   | 422 the field ruleSet
         POST /subjects/a/versions         | [                                              | 422 the body
         POST /subjects/b/versions         | {'schema':'{\\'type\\':1e999999999}','schemaType':'JSON'} | 42201
-        PUT /config/:.team:a              | {'compatibility':'FULL'}                       | 42208
-        POST /subjects/:.team:a/versions  | {'schema':'\\'int\\''}                         | 42208
+        POST /subjects/:.__GLOBAL:a/versions | {'schema':'\\'int\\''}                      | 42208
+        POST /subjects/:.team:/versions   | {'schema':'\\'int\\''}                         | 42208
         """)
     void errorsHaveConfluentsCodes(String request, String body, String expected) {
         ok("POST /subjects/a/versions", schema("'int'"));
@@ -213,56 +205,5 @@ class RestApiTest {
                         "{'schemaType':'PROTOBUF','schema':'" + "message M {".repeat(30_000) + "}".repeat(30_000)
                                 + "'}"))
                 .contains("42201", "nested");
-    }
-
-    private static String order(String... fields) {
-        return schema("{'type':'record','name':'Order','fields':[" + String.join(",", fields) + "]}");
-    }
-
-    private static String schema(String text) {
-        return "{'schema':'" + text.replace("'", "\\'") + "'}";
-    }
-
-    private static String referencing(String body, String name, String subject) {
-        return "{'references':[{'name':'" + name + "','subject':'" + subject + "','version':1}]," + body.substring(1);
-    }
-
-    private String ok(String request) {
-        return ok(request, "");
-    }
-
-    private String ok(String request, String body) {
-        HttpAnswer response = send(request, body);
-        String text = new String(response.body(), UTF_8).replace('"', '\'');
-        assertThat(response.status()).as(text).isEqualTo(200);
-        return text;
-    }
-
-    /** Returns the error code and the message. */
-    private String error(String request, String body) {
-        HttpAnswer response = send(request, body);
-        JsonNode error = Json.parse(response.body());
-        assertThat(error.path("error_code").asText())
-                .as(error.toString())
-                .startsWith(Integer.toString(response.status()));
-        return error.get("error_code") + " " + error.get("message").asText();
-    }
-
-    private HttpAnswer send(String request, String body) {
-        String[] parts = request.split("[ ?&]");
-        Map<String, List<String>> query = Stream.of(parts)
-                .skip(2)
-                .map(pair -> pair.split("="))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> List.of(pair[1])));
-        try {
-            return api.handle(new HttpCall(
-                    parts[0],
-                    List.of(parts[1].substring(1).split("/")),
-                    query,
-                    Map.of(),
-                    new ByteArrayInputStream(body.replace('\'', '"').getBytes(UTF_8))));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -3,8 +3,10 @@ package io.millrace.schemas.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.schemas.registry.Change;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -15,30 +17,38 @@ public final class InMemoryTopic {
 
     private final NavigableMap<Integer, RecordCodec.Entry> records = new TreeMap<>();
     private int endOffset;
-    private int highestId;
+    private final Map<String, Integer> highestIds = new HashMap<>();
     private Connection writer;
     private Runnable beforeNextAppend;
     private boolean losesNextAcknowledgment;
 
     /** Returns the store of a node that has just started. */
     public RegistryStore startNode() {
-        return new RegistryStore(new Connection(), (_, _) -> {}, "another registry owns the topic");
+        return startNode(SizeLimit.NONE);
     }
 
-    RegistryStore startNodeThatTakesOver() {
-        return new RegistryStore(new Connection(), (_, _) -> {}, null);
+    public RegistryStore startNode(SizeLimit limit) {
+        return new RegistryStore(new Connection(), (_, _) -> {}, "another registry owns the topic", limit);
+    }
+
+    public SchemaLog connect() {
+        return new Connection();
+    }
+
+    public RegistryStore startNodeThatTakesOver() {
+        return new RegistryStore(new Connection(), (_, _) -> {}, null, SizeLimit.NONE);
     }
 
     /** Lets something happen between a node's decision and its append. */
-    void beforeNextAppend(Runnable action) {
+    public void beforeNextAppend(Runnable action) {
         beforeNextAppend = action;
     }
 
-    void loseNextAcknowledgment() {
+    public void loseNextAcknowledgment() {
         losesNextAcknowledgment = true;
     }
 
-    void add(String key, String value) {
+    public void add(String key, String value) {
         records.put(
                 endOffset++, new RecordCodec.Entry(key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8)));
     }
@@ -56,7 +66,7 @@ public final class InMemoryTopic {
     }
 
     /** Keeps the last record of each key, and drops tombstones. */
-    void compact() {
+    public void compact() {
         Set<String> seen = new HashSet<>();
         records.descendingMap()
                 .values()
@@ -85,9 +95,9 @@ public final class InMemoryTopic {
         }
 
         @Override
-        public int fenceOtherWriters() {
+        public Map<String, Integer> fenceOtherWriters() {
             writer = this;
-            return highestId;
+            return Map.copyOf(highestIds);
         }
 
         @Override
@@ -104,7 +114,11 @@ public final class InMemoryTopic {
             changes.stream()
                     .flatMap(change -> codec.encode(change).stream())
                     .forEach(entry -> records.put(endOffset++, entry));
-            highestId = ((Change.PutHighestId) changes.getFirst()).id();
+            for (Change change : changes) {
+                if (change instanceof Change.PutHighestId(String context, int id)) {
+                    highestIds.put(context, id);
+                }
+            }
             boolean isAcknowledged = !losesNextAcknowledgment;
             losesNextAcknowledgment = false;
             return isAcknowledged;

@@ -3,8 +3,8 @@ package io.millrace.schemas.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.schemas.format.Json;
 import io.millrace.schemas.format.SchemaType;
-import io.millrace.schemas.registry.CompatibilityLevel;
 import io.millrace.schemas.registry.Config;
 import io.millrace.schemas.registry.Deletions;
 import io.millrace.schemas.registry.Registrar;
@@ -30,7 +30,7 @@ class RegistryStoreTest {
     private static final String OLD_KARAPACE_KEY =
             "{\"subject\":\"old\",\"version\":1,\"magic\":1,\"keytype\":\"SCHEMA\"}";
     private static final String FOREIGN_VALUE = """
-        {"subject":"old","version":1,"id":41,"schema":"\\"int\\"","ruleSet":{"domainRules":[]},"deleted":false}\
+        {"subject":"old","version":1,"id":41,"schema":"\\"int\\"","ts":5,"deleted":false}\
         """;
 
     private final InMemoryTopic topic = new InMemoryTopic();
@@ -40,8 +40,8 @@ class RegistryStoreTest {
     void writesConfluentsLayout() {
         RegistryStore node = topic.startNode();
         register(node, "orders-value", 7);
-        node.write(
-                state -> Settings.updateConfig(state, RegistryState.GLOBAL, new Config(CompatibilityLevel.FULL, null)));
+        node.write(state ->
+                Settings.updateConfig(state, RegistryState.GLOBAL, Json.object().put(Config.LEVEL, "FULL")));
         topic.compact();
 
         assertThat(topic.contents()).containsExactly("""
@@ -106,11 +106,11 @@ class RegistryStoreTest {
     @Test
     void anUnknownIdIsLookedUpInTheLog() {
         RegistryStore reader = topic.startNode();
-        reader.read(RegistryState::highestId);
+        reader.read(state -> state.highestId(""));
         int id = register(topic.startNode(), "a", 1);
 
         assertThat(reader.<SubjectVersion>find(
-                        state -> state.versionsWithId(id).stream().findAny()))
+                        state -> state.versionsWithId("", id).stream().findAny()))
                 .isPresent();
     }
 
@@ -119,7 +119,7 @@ class RegistryStoreTest {
         topic.add(OLD_KARAPACE_KEY, FOREIGN_VALUE);
         RegistryStore node = topic.startNode();
 
-        assertThat(node.read(RegistryState::highestId)).isEqualTo(41);
+        assertThat(node.<Integer>read(state -> state.highestId(""))).isEqualTo(41);
         assertThatThrownBy(() -> register(node, "a", 1)).hasMessage("another registry owns the topic");
         assertThat(register(topic.startNodeThatTakesOver(), "a", 1)).isEqualTo(42);
         assertThat(register(node, "b", 2)).isEqualTo(43);
@@ -136,7 +136,7 @@ class RegistryStoreTest {
                 .filteredOn(record -> record.contains("SCHEMA"))
                 .singleElement()
                 .asString()
-                .contains("\"ruleSet\":{\"domainRules\":[]},\"deleted\":true");
+                .contains("\"ts\":5,\"deleted\":true");
 
         node.write(state -> Deletions.deleteSubject(state, "old", true));
         topic.compact();
@@ -144,7 +144,7 @@ class RegistryStoreTest {
     }
 
     @Test
-    void replaysSubjectDeletionsAndSkipsContextsAndUnknownRecords() {
+    void replaysSubjectDeletionsWithinTheirContextAndSkipsUnknownRecords() {
         topic.add(OLD_KARAPACE_KEY, FOREIGN_VALUE);
         topic.add("{\"keytype\":\"ASSOC\",\"magic\":0}", "{}");
         topic.add(OLD_KARAPACE_KEY.replace("old", ":.team:old"), FOREIGN_VALUE.replace("old", ":.team:old"));
@@ -152,7 +152,7 @@ class RegistryStoreTest {
                 "{\"keytype\":\"DELETE_SUBJECT\",\"subject\":\"old\",\"magic\":0}",
                 "{\"subject\":\"old\",\"version\":1}");
 
-        assertThat(topic.startNode().<List<SubjectVersion>>read(state -> state.versionsWithId(41)))
+        assertThat(topic.startNode().<List<SubjectVersion>>read(state -> state.versionsWithId("", 41)))
                 .singleElement()
                 .matches(SubjectVersion::deleted);
     }

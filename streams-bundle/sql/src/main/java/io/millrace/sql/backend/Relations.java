@@ -87,7 +87,7 @@ final class Relations {
     }
 
     ColumnInference sample(String topic) {
-        ColumnInference inference = new ColumnInference(permissions.registry());
+        ColumnInference inference = new ColumnInference(topic, permissions.registry());
         sample(topic, inference::add);
         return inference;
     }

@@ -116,12 +116,8 @@ final class TopicIndex {
         part.position = definition.guard == null ? part.logStart : start;
         part.reader = new PartitionReader(log, part.position).withoutGaps();
         // All users share the index, so it reads no schema of the registry with the rights of one.
-        RecordDecoder decoder = new RecordDecoder(
-                definition.format,
-                definition.columns,
-                number,
-                new RegistryJson(_ -> Optional.empty()),
-                definition.guard);
+        RecordDecoder decoder =
+                new RecordDecoder(definition.format, definition.columns, number, RegistryJson.none(), definition.guard);
         part.source = new SourceOperator(number, decoder, definition.format.isAppendOnly(), context, (row, weight) -> {
             if (part.position < part.keptFrom) {
                 rows.load(row, weight);

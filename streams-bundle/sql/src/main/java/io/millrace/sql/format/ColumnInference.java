@@ -26,6 +26,7 @@ public final class ColumnInference {
 
     private static final int MAX_COLUMNS = 1600;
 
+    private final String topic;
     private final RegistryJson registry;
 
     /** The type is null while a field has only been null. */
@@ -37,7 +38,8 @@ public final class ColumnInference {
     private int events;
     private int plain;
 
-    public ColumnInference(RegistryJson registry) {
+    public ColumnInference(String topic, RegistryJson registry) {
+        this.topic = topic;
         this.registry = registry;
     }
 
@@ -54,8 +56,7 @@ public final class ColumnInference {
     }
 
     private void addValue(Record record) {
-        byte[] bytes = RecordField.bytes(record.value());
-        Map<String, String> value = members(new String(registry.unframe(bytes), UTF_8));
+        Map<String, String> value = members(new String(registry.unframe(topic, record, false), UTF_8));
         String prefix = "";
         Object schema = isWrapper(value) ? Jsonb.parse(value.get("schema")).root() : null;
         value = unwrap(value);
@@ -65,14 +66,14 @@ public final class ColumnInference {
             schema = fields(schema).get("after");
             value = members(value.getOrDefault(isObject(value, "after") ? "after" : "before", "null"));
             if (record.hasKey()) {
-                key.addAll(unwrap(members(new String(registry.unframe(RecordField.bytes(record.key())), UTF_8)))
+                key.addAll(unwrap(members(new String(registry.unframe(topic, record, true), UTF_8)))
                         .keySet());
             }
         } else {
             plain++;
         }
         value.forEach((name, json) -> addField(name, typeOf(json)));
-        for (Map.Entry<String, String> field : new TreeMap<>(registry.fieldTypes(bytes)).entrySet()) {
+        for (Map.Entry<String, String> field : new TreeMap<>(registry.fieldTypes(topic, record)).entrySet()) {
             if (field.getKey().startsWith(prefix) && field.getKey().indexOf('.', prefix.length()) < 0) {
                 declareRegistered(field.getKey().substring(prefix.length()), field.getValue());
             }

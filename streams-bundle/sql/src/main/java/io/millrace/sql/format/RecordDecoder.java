@@ -100,7 +100,7 @@ public final class RecordDecoder {
         try {
             if (rowColumns.readsValue) {
                 readHeaders(record);
-                open(record.value());
+                open(record, false);
             }
             return rowColumns.read(record);
         } catch (SqlException e) {
@@ -115,7 +115,7 @@ public final class RecordDecoder {
             if (!record.hasValue()) {
                 return new Change.Delete(format.own() ? recordKey(record) : tombstoneKey(record));
             }
-            open(record.value());
+            open(record, false);
             if (format.envelope() == TopicFormat.Envelope.DEBEZIUM) {
                 if (redundant || (isKeyless() && record.offset() < guard.snapshot())) {
                     return new Change.Superseded();
@@ -206,7 +206,8 @@ public final class RecordDecoder {
 
     /** The record key is an object with the key columns, or the value of the only one. */
     private byte[] tombstoneKey(Record record) {
-        open(ByteBuffer.wrap(recordKey(record)));
+        recordKey(record);
+        open(record, true);
         if (format.key().size() != 1 || !keyColumns.readsValue || (start < end && json[start] == '{')) {
             return key(record);
         }
@@ -225,17 +226,21 @@ public final class RecordDecoder {
     }
 
     /** Finds the payload inside the registry's framing and inside the wrapper of Connect's JsonConverter. */
-    private void open(ByteBuffer bytes) {
+    private void open(Record record, boolean isKey) {
+        ByteBuffer bytes = isKey ? record.key() : record.value();
         if (bytes == null) {
             json = null;
             return;
         }
-        if (bytes.hasArray() && bytes.hasRemaining() && bytes.get(bytes.position()) != 0) {
+        if (bytes.hasArray()
+                && bytes.hasRemaining()
+                && bytes.get(bytes.position()) != 0
+                && RegistryJson.idHeader(record, isKey) == null) {
             json = bytes.array();
             start = bytes.arrayOffset() + bytes.position();
             end = start + bytes.remaining();
         } else {
-            json = registry.unframe(RecordField.bytes(bytes));
+            json = registry.unframe(format.topic(), record, isKey);
             start = 0;
             end = json.length;
         }
@@ -327,7 +332,7 @@ public final class RecordDecoder {
             for (int i = 0; i < row.length; i++) {
                 try {
                     row[i] = fields[i] != null
-                            ? fields[i].read(record, partition, registry)
+                            ? fields[i].read(record, format.topic(), partition, registry)
                             : json == null ? null : value(i, record);
                 } catch (SqlException e) {
                     throw new SqlException(e.state(), "column " + columns.get(i).name() + ": " + e.getMessage(), e);

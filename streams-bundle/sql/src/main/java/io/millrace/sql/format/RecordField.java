@@ -48,10 +48,10 @@ public enum RecordField {
                 .orElse(null);
     }
 
-    Object read(Record record, int partition, RegistryJson registry) {
+    Object read(Record record, String topic, int partition, RegistryJson registry) {
         return switch (this) {
-            case KEY -> text(registry.unframe(bytes(record.key())));
-            case VALUE -> text(registry.unframe(bytes(record.value())));
+            case KEY -> text(registry.unframe(topic, record, true));
+            case VALUE -> text(registry.unframe(topic, record, false));
             case PARTITION -> (long) partition;
             case OFFSET -> record.offset();
             case TIMESTAMP ->

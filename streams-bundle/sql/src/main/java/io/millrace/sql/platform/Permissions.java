@@ -104,6 +104,7 @@ public record Permissions(Node node, Identity identity) {
     /** Returns a reader for the schemas that the caller may see. */
     public RegistryJson registry() {
         Identity caller = identity != null ? identity : new Identity(Node.PRINCIPAL, "");
-        return new RegistryJson(id -> node.find(SchemaRegistry.class).flatMap(registry -> registry.byId(caller, id)));
+        return new RegistryJson((id, subject) ->
+                node.find(SchemaRegistry.class).flatMap(registry -> registry.byId(caller, id, subject)));
     }
 }

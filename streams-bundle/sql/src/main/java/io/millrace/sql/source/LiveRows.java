@@ -9,7 +9,6 @@ import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.common.record.internal.Record;
@@ -32,7 +31,7 @@ public final class LiveRows implements AutoCloseable {
                 table.member(name, topic, table.layout().columnNames()).format(),
                 List.of(),
                 0,
-                new RegistryJson(_ -> Optional.empty()),
+                RegistryJson.none(),
                 guard);
     }
 

@@ -502,7 +502,7 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
 
     @Override
     public RegistryJson registry(Identity principal) {
-        return new RegistryJson(_ -> Optional.empty());
+        return RegistryJson.none();
     }
 
     @Override

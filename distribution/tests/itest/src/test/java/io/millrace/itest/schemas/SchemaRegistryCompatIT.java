@@ -4,6 +4,8 @@ import static io.millrace.itest.schemas.RegistryClient.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.itest.support.CopiedDatabase;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
@@ -90,15 +92,54 @@ class SchemaRegistryCompatIT {
     @Test
     void confluentsNodeSerializersEvolveAllFormats() throws Exception {
         assumeTrue(isOnPath("npm"), "npm is not on PATH");
-        for (String file : List.of("package.json", "serializers.mjs")) {
-            Files.copy(CLIENTS.resolve(file), directory.resolve(file));
-        }
-        run("npm", "install", "--prefix", directory.toString(), "--no-audit", "--no-fund", "--no-package-lock");
+        installNodeClient();
         try (Millrace node = Millrace.start(directory.resolve("data"))) {
             RegistryClient.of(node);
             assertThat(run("node", directory.resolve("serializers.mjs").toString(), node.url()))
                     .contains("node-avro ok", "node-json ok", "node-protobuf ok");
         }
+    }
+
+    @Test
+    void encryptedRecordsAreReadAfterAnImportAndATakeover() throws Exception {
+        assumeTrue(isOnPath("npm"), "npm is not on PATH");
+        installNodeClient();
+        String script = directory.resolve("contracts.mjs").toString();
+        String records = directory.resolve("records.json").toString();
+        try (Millrace old = Millrace.start(directory.resolve("old"))) {
+            RegistryClient.of(old);
+            run("node", script, "write", old.url(), records);
+            try (Millrace node = Millrace.start(directory.resolve("imported"))) {
+                RegistryClient.of(node);
+                run(
+                        Millrace.home().resolve("bin/millrace").toString(),
+                        "schema",
+                        "import",
+                        old.url(),
+                        "--url",
+                        node.url());
+                assertThat(run("node", script, "read", node.url(), records)).contains("read 4");
+            }
+            try (Millrace node = Millrace.start(directory.resolve("taken-over"), "--set", "schemas.topic=_schemas")) {
+                ConfluentTopics topics = new ConfluentTopics(node, "_dek_registry_keys");
+                for (JsonNode version : old.get("/schemas")) {
+                    topics.addVersion(((ObjectNode) version).without("guid"));
+                }
+                topics.addKey(old.get("/dek-registry/v1/keks/people"));
+                for (JsonNode subject : old.get("/dek-registry/v1/keks/people/deks")) {
+                    topics.addKey(old.get("/dek-registry/v1/keks/people/deks/" + subject.asText()));
+                }
+                RegistryClient.of(node);
+                assertThat(run("node", script, "read", node.url(), records)).contains("read 4");
+            }
+        }
+    }
+
+    private void installNodeClient() throws IOException, InterruptedException {
+        for (String file : List.of("package.json", "serializers.mjs", "contracts.mjs")) {
+            Files.copy(CLIENTS.resolve(file), directory.resolve(file));
+        }
+        run("npm", "install", "--prefix", directory.toString(), "--no-audit", "--no-fund", "--no-package-lock");
     }
 
     @Test
@@ -114,7 +155,7 @@ class SchemaRegistryCompatIT {
 
             assertThat(node.send("writer", "POST", "/subjects/orders-value/versions", order)
                             .body())
-                    .isEqualTo("{\"id\":2}");
+                    .startsWith("{\"id\":2,");
             assertThat(node.send("reader", "GET", "/schemas/ids/2", "").statusCode())
                     .isEqualTo(200);
             assertThat(node.send("reader", "GET", "/subjects", "").body()).isEqualTo("[\"orders-value\"]");
@@ -134,6 +175,32 @@ class SchemaRegistryCompatIT {
                             node.send("writer", "PUT", "/config/orders-value", "{\"compatibility\": \"NONE\"}"),
                             node.send("writer", "DELETE", "/subjects/orders-value", "")))
                     .allSatisfy(response -> assertThat(response.body()).contains("\"error_code\":40301"));
+
+            String keks = "/dek-registry/v1/keks";
+            String kek = "{\"name\": \"pii\", \"kmsType\": \"local-kms\", \"kmsKeyId\": \"k\"}";
+            String dek = "{\"encryptedKeyMaterial\": \"AAAA\"}";
+            node.succeed("POST", keks, kek);
+            node.succeed("POST", keks + "/pii/deks/salaries-value", dek);
+            node.succeed("POST", "/subjects/:.eu:salaries-value/versions", order);
+            node.succeed("PUT", "/config/orders", "{\"alias\": \"salaries-value\"}");
+            assertThat(List.of(
+                            node.send("reader", "GET", "/contexts/.eu/subjects/salaries-value/versions/1", ""),
+                            node.send("reader", "GET", "/subjects/orders/versions/1", ""),
+                            node.send("reader", "GET", keks + "/pii", ""),
+                            node.send("reader", "GET", keks + "/pii/deks/salaries-value", ""),
+                            node.send("reader", "POST", keks + "/pii/deks/orders-value", dek),
+                            node.send("writer", "POST", keks, kek),
+                            node.send("writer", "POST", "/schemas/import", "{}"),
+                            node.send("writer", "PUT", "/contexts/.eu/config", "{\"compatibility\": \"NONE\"}")))
+                    .allSatisfy(response -> assertThat(response.body()).contains("\"error_code\":40301"));
+            assertThat(List.of(
+                            node.send("writer", "POST", "/contexts/.eu/subjects/orders-value/versions", order),
+                            node.send("writer", "POST", keks + "/pii/deks/:.eu:orders-value", dek),
+                            node.send("reader", "GET", keks + "/pii", ""),
+                            node.send("reader", "GET", "/contexts/.eu" + keks + "/pii/deks/orders-value", "")))
+                    .allSatisfy(response -> assertThat(response.statusCode())
+                            .as(response.body())
+                            .isEqualTo(200));
 
             node.succeed("PUT", "/mode/orders-key", "{\"mode\": \"IMPORT\"}");
             assertThat(node.send(
