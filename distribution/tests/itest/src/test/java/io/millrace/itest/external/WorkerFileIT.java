@@ -229,6 +229,11 @@ class WorkerFileIT {
                 await(
                         "the loss is reported",
                         () -> get(http, node.url() + "/status", null).body().contains("lost-configs has been deleted"));
+                await(
+                        "Connect is unhealthy",
+                        () -> get(http, node.url() + "/health", null)
+                                .body()
+                                .contains("deleted since this node read it"));
             }
             try (Millrace node = Millrace.fork(data, start)) {
                 node.await(
