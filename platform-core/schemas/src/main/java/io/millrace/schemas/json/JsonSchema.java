@@ -73,9 +73,8 @@ public final class JsonSchema implements ParsedSchema {
 
     @Override
     public List<String> problemsReading(ParsedSchema writer, Roles roles) {
-        return new Inclusion(roles)
-                .problem(root(), List.of(((JsonSchema) writer).root()), "").stream()
-                        .toList();
+        return new JsonCompatibility(roles)
+                .problem(root(), ((JsonSchema) writer).root(), "").stream().toList();
     }
 
     @Override

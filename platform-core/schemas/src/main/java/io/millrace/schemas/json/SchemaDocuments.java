@@ -99,10 +99,6 @@ final class SchemaDocuments {
         return draft;
     }
 
-    boolean isReference(JsonNode node) {
-        return references.containsKey(node);
-    }
-
     Optional<JsonNode> resource(URI location) {
         return Optional.ofNullable(resources.get(location));
     }

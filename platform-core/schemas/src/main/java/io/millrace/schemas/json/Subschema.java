@@ -3,12 +3,10 @@ package io.millrace.schemas.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import java.util.ArrayList;
-import java.util.HashSet;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.schemas.format.Json;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A schema at one place in a document. Two are equal if they are the same place. */
@@ -53,88 +51,51 @@ public final class Subschema {
         return json.path("$ref").isTextual() ? Optional.of(at(documents.target(json))) : Optional.empty();
     }
 
-    boolean isFalse() {
-        return json.isBoolean() && !json.booleanValue();
+    /** Returns the text without one keyword. */
+    JsonNode without(String keyword) {
+        return json instanceof ObjectNode object
+                ? Json.object().<ObjectNode>setAll(object).without(keyword)
+                : json;
     }
 
-    boolean isTrue() {
-        return json.isEmpty() && !isFalse();
+    /** Returns a schema with only these of the keywords. */
+    Subschema only(List<String> keywords) {
+        ObjectNode subset = Json.object();
+        keywords.stream().filter(this::has).forEach(keyword -> subset.set(keyword, get(keyword)));
+        return at(subset);
+    }
+
+    /** Whether its draft is 2019-09 or later. */
+    boolean isModern() {
+        return !documents.draft().ignoresSiblingsOfRef();
+    }
+
+    boolean isFalse() {
+        return json.isBoolean() && !json.booleanValue();
     }
 
     /** Returns the values of {@code const} or {@code enum}; empty if it has neither. */
     public Optional<List<JsonNode>> literals() {
         Stream<JsonNode> listed = get("enum").valueStream();
         if (has("const")) {
-            boolean isListed = !has("enum") || listed.anyMatch(value -> Shape.isSameValue(value, get("const")));
+            boolean isListed = !has("enum") || listed.anyMatch(value -> isSameValue(value, get("const")));
             return Optional.of(isListed ? List.of(get("const")) : List.of());
         }
         return has("enum") ? Optional.of(listed.toList()) : Optional.empty();
     }
 
-    /** Returns the schemas that a property of this name must satisfy. */
-    List<Subschema> property(String name) {
-        List<Subschema> schemas = new ArrayList<>();
-        if (get("properties").has(name)) {
-            schemas.add(at(get("properties").get(name)));
-        }
-        get("patternProperties").properties().stream()
-                .filter(pattern -> BoundedRegex.find(pattern.getKey(), name))
-                .forEach(pattern -> schemas.add(at(pattern.getValue())));
-        return schemas.isEmpty() ? List.of(additionalProperties()) : schemas;
+    /** Returns the schemas of the leading array items that have their own. */
+    List<Subschema> tuple() {
+        return children(get("items").isArray() ? "items" : "prefixItems");
     }
 
-    Subschema additionalProperties() {
-        return child(
-                has("additionalProperties") || hasApplicators() ? "additionalProperties" : "unevaluatedProperties");
-    }
-
-    /** Returns the number of leading array items that have schemas of their own. */
-    int tupleSize() {
-        return tuple().size();
-    }
-
-    Subschema item(int index) {
-        if (index < tupleSize()) {
-            return at(tuple().get(index));
-        }
-        String rest = get("items").isArray() ? "additionalItems" : "items";
-        return child(has(rest) || hasApplicators() || has("contains") ? rest : "unevaluatedItems");
-    }
-
-    private JsonNode tuple() {
-        return get("items").isArray() ? get("items") : get("prefixItems");
-    }
-
-    /** Whether other schemas apply to the same value, which changes what counts as "unevaluated". */
-    boolean hasApplicators() {
-        return Stream.of("$ref", "allOf", "anyOf", "oneOf", "if", "dependentSchemas")
-                .anyMatch(this::has);
-    }
-
-    /** Whether both have the same text, and so do the targets of their references. */
-    boolean isIdenticalTo(Subschema other) {
-        return isIdenticalTo(other, new HashSet<>());
-    }
-
-    private boolean isIdenticalTo(Subschema other, Set<List<Subschema>> assumed) {
-        if (documents.draft() != other.documents.draft() || !json.equals(other.json)) {
-            return false;
-        }
-        return !assumed.add(List.of(this, other)) || haveIdenticalTargets(json, other, other.json, assumed);
-    }
-
-    private boolean haveIdenticalTargets(
-            JsonNode ours, Subschema other, JsonNode theirs, Set<List<Subschema>> assumed) {
-        if (documents.isReference(ours)
-                && !at(documents.target(ours)).isIdenticalTo(other.at(other.documents.target(theirs)), assumed)) {
-            return false;
-        }
-        return ours.isArray()
-                ? IntStream.range(0, ours.size())
-                        .allMatch(i -> haveIdenticalTargets(ours.get(i), other, theirs.get(i), assumed))
-                : ours.properties().stream()
-                        .allMatch(member ->
-                                haveIdenticalTargets(member.getValue(), other, theirs.get(member.getKey()), assumed));
+    /** JSON Schema compares numbers by value, so 1 equals 1.0. */
+    static boolean isSameValue(JsonNode first, JsonNode second) {
+        return first.equals(
+                (a, b) -> a.isNumber() && b.isNumber()
+                        ? a.decimalValue().compareTo(b.decimalValue())
+                        : a.equals(b) ? 0 : 1,
+                second);
     }
 
     @Override

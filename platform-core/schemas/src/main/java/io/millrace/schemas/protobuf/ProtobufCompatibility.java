@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The rules of "Updating A Message Type" in the Protobuf language guide. */
+/** Gives the verdicts of Confluent's registry. Messages correspond by name, and their fields by number. */
 final class ProtobufCompatibility {
 
     private static final List<Set<Type>> INTERCHANGEABLE = List.of(
@@ -36,6 +36,10 @@ final class ProtobufCompatibility {
 
     static List<String> problems(FileDescriptor reader, FileDescriptor writer, Roles roles) {
         ProtobufCompatibility check = new ProtobufCompatibility(roles);
+        if (!reader.getPackage().equals(writer.getPackage())) {
+            check.problems.add("the package is \"" + reader.getPackage() + "\" in " + roles.reader() + " and \""
+                    + writer.getPackage() + "\" in " + roles.writer());
+        }
         check.compareDeclarations(reader.getMessageTypes(), writer.getMessageTypes());
         return check.problems;
     }
@@ -53,7 +57,6 @@ final class ProtobufCompatibility {
                         "message " + name(writer) + ": it is in " + roles.writer() + " but not in " + roles.reader());
             } else {
                 compareMessages(reader, writer);
-                compareDeclarations(reader.getNestedTypes(), writer.getNestedTypes());
             }
         }
     }
@@ -64,42 +67,80 @@ final class ProtobufCompatibility {
         }
         for (FieldDescriptor written : writer.getFields()) {
             FieldDescriptor read = reader.findFieldByNumber(written.getNumber());
-            FieldDescriptor sameName = reader.findFieldByName(written.getName());
-            if (sameName != null && sameName.getNumber() != written.getNumber()) {
-                reportChange(written, "number", sameName.getNumber(), written.getNumber());
-            } else if (read != null) {
+            if (read != null) {
                 compareFields(read, written);
-            } else if (written.getRealContainingOneof() != null) {
-                report(
-                        written,
-                        "it is in the oneof " + written.getRealContainingOneof().getName() + " of " + roles.writer()
-                                + " but not in " + roles.reader());
+            } else if (written.isRequired()) {
+                report(written, "it is required in " + roles.writer() + " and missing in " + roles.reader());
             }
         }
         for (FieldDescriptor read : reader.getFields()) {
-            FieldDescriptor written = writer.findFieldByNumber(read.getNumber());
-            if (read.isRequired() && (written == null || !written.isRequired())) {
-                report(read, "it is required in " + roles.reader() + " but not in " + roles.writer());
+            if (read.isRequired() && writer.findFieldByNumber(read.getNumber()) == null) {
+                report(read, "it is required in " + roles.reader() + " and missing in " + roles.writer());
             }
         }
+        compareDeclarations(reader.getNestedTypes(), writer.getNestedTypes());
+        writer.getRealOneofs().forEach(oneOf -> checkRemovals(oneOf, reader));
         reader.getRealOneofs().forEach(oneOf -> checkOneOf(oneOf, writer));
     }
 
     private void compareFields(FieldDescriptor read, FieldDescriptor written) {
-        if (written.isRepeated() && !read.isRepeated()) {
-            report(written, "it is repeated in " + roles.writer() + " but not in " + roles.reader());
+        FieldDescriptor namesake = written.getContainingType().findFieldByName(read.getName());
+        if (namesake != null && namesake.getNumber() != read.getNumber()) {
+            // Confluent's registry takes this for two renamings, although the field gets the values of another.
+            report(
+                    read,
+                    "its number is " + read.getNumber() + " in " + roles.reader() + " and " + namesake.getNumber()
+                            + " in " + roles.writer() + ", where " + read.getNumber() + " is the field "
+                            + written.getName());
         } else if (read.getType() == Type.MESSAGE
                 && written.getType() == Type.MESSAGE
-                && (read.isMapField() || written.isMapField() || typeName(read).equals(typeName(written)))) {
+                && typeName(read).equals(typeName(written))) {
             compareMessages(read.getMessageType(), written.getMessageType());
         } else if (!isReadable(read.getType(), written.getType())) {
             reportChange(written, "type", typeName(read), typeName(written));
+        } else if (changesLabelOfNumber(read, written)) {
+            reportChange(written, "label", label(read), label(written));
         }
+    }
+
+    /** Repeated numbers may be packed. Strings and messages have one encoding for all labels. */
+    private static boolean changesLabelOfNumber(FieldDescriptor read, FieldDescriptor written) {
+        return read.getType() != Type.STRING
+                && read.getType() != Type.BYTES
+                && !label(read).isEmpty()
+                && !label(written).isEmpty()
+                && !label(read).equals(label(written));
+    }
+
+    /** Returns the label that the file states; empty if it has none. */
+    private static String label(FieldDescriptor field) {
+        if (field.isRepeated() || field.isRequired()) {
+            return field.isRepeated() ? "repeated" : "required";
+        }
+        return field.hasPresence() && field.getRealContainingOneof() == null ? "optional" : "";
     }
 
     private static boolean isReadable(Type read, Type written) {
         return read == written && read != Type.MESSAGE
                 || INTERCHANGEABLE.stream().anyMatch(types -> types.contains(read) && types.contains(written));
+    }
+
+    /** A reader cannot tell an unknown field of a oneof from none. It may only drop the whole oneof. */
+    private void checkRemovals(OneofDescriptor written, Descriptor reader) {
+        List<FieldDescriptor> missing = written.getFields().stream()
+                .filter(field -> reader.findFieldByNumber(field.getNumber()) == null)
+                .toList();
+        if (missing.size() < written.getFieldCount() || hasOneOf(reader, written.getName())) {
+            missing.forEach(field -> report(
+                    field,
+                    "it is in the oneof " + written.getName() + " of " + roles.writer() + " but not in "
+                            + roles.reader()));
+        }
+    }
+
+    private static boolean hasOneOf(Descriptor message, String name) {
+        return message.getRealOneofs().stream()
+                .anyMatch(oneOf -> oneOf.getName().equals(name));
     }
 
     /** A reader keeps only one field of a oneof, so the writer must not be able to set two of them. */
@@ -132,6 +173,9 @@ final class ProtobufCompatibility {
     }
 
     private static String typeName(FieldDescriptor field) {
+        if (field.isMapField()) {
+            return "map";
+        }
         return field.getType() == Type.MESSAGE
                 ? name(field.getMessageType())
                 : field.getType().name().toLowerCase(Locale.ROOT);

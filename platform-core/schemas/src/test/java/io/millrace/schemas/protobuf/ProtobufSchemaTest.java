@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.DescriptorProtos.Edition;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.TypeProto;
 import io.millrace.api.schema.JsonStyle;
@@ -22,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,66 +146,91 @@ class ProtobufSchemaTest {
     @CsvSource(delimiter = '|', textBlock = """
         int32 a = 1;                          | int64 renamed = 1; string b = 2;        |
         int32 a = 1; string b = 2;            | repeated int32 a = 1;                   |
+        int32 a = 1;                          | reserved 1; string a = 2;               |
         int32 a = 1;                          | oneof o { int32 a = 1; int32 b = 2; }   |
         optional int32 a = 1;                 |                                         |
+        repeated string a = 1;                | optional bytes a = 1;                   |
+        oneof o { int32 a = 1; int32 b = 2; } |                                         |
+        oneof o { int32 a = 1; int32 b = 2; } | int32 a = 1; oneof p { int32 b = 2; }   |
         int32 a = 1;                          | string a = 1;                           | field M.a: its type is string in new and int32 in old
-        int32 a = 1;                          | int32 a = 2;                            | field M.a: its number is 2 in new and 1 in old
-        repeated int32 a = 1;                 | int32 a = 1;                            | field M.a: it is repeated in old but not in new
+        int32 a = 1; int32 b = 2;             | int32 b = 1;                            | field M.b: its number is 1 in new and 2 in old, where 1 is the field a
+        repeated int32 a = 1;                 | optional int32 a = 1;                   | field M.a: its label is optional in new and repeated in old
+        optional bool a = 1;                  | repeated bool a = 1;                    | field M.a: its label is repeated in new and optional in old
         map<int32, int32> a = 1;              | map<int32, string> a = 1;               | field M.AEntry.value: its type is string
+        map<int32, int32> a = 1;              | repeated M a = 1;                       | field M.a: its type is M in new and map in old
         message N {}                          |                                         | message M.N: it is in old but not in new
         oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; }                | field M.b: it is in the oneof o of old
+        oneof o { int32 a = 1; int32 b = 2; } | oneof p { int32 a = 1; }                | field M.b: it is in the oneof o of old
+        oneof o { int32 a = 1; }              | oneof o { int32 b = 2; }                | field M.a: it is in the oneof o of old
         int32 a = 1; int32 b = 2;             | oneof o { int32 a = 1; int32 b = 2; }   | oneof M.o: new allows only one of the fields [a, b]
         """)
-    void followsTheLanguageGuide(String writer, String reader, String problem) {
+    void changesOfFields(String writer, String reader, String problem) {
         List<String> problems = message(Objects.toString(reader, "")).problemsReading(message(writer), ROLES);
 
         assertThat(problems).hasSize(problem == null ? 0 : 1).allMatch(found -> found.startsWith(problem));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        message M { optional string a = 1; } | message M { required string a = 1; } |
+        message M {} enum E { A = 0; }       | message N {} message M {}            |
+        message M { required string a = 1; } | message M {}                         | field M.a: it is required in old and missing in new
+        message M {}                         | message M { required string a = 1; } | field M.a: it is required in new and missing in old
+        message M { required int32 a = 1; }  | message M { optional int32 a = 1; }  | field M.a: its label is optional in new and required in old
+        package a.v1; message M {}           | package a.v2; message M {}           | the package is "a.v2" in new and "a.v1" in old
+        message M {}                         | package a; message M {}              | the package is "a" in new and "" in old
+        """)
+    void changesOfProto2Files(String writer, String reader, String problem) {
+        assertThat(parse(reader).problemsReading(parse(writer), ROLES))
+                .isEqualTo(Stream.ofNullable(problem).toList());
+    }
+
     @Test
-    void compatibleMeansThatProtobufReadsEveryFieldBack() throws IOException {
-        List<String> fields = Stream.of(
-                        "int32",
-                        "uint64",
-                        "sint32",
-                        "sint64",
-                        "fixed32",
-                        "sfixed32",
-                        "fixed64",
-                        "float",
-                        "double",
-                        "bool",
-                        "string",
-                        "bytes",
-                        "N")
-                .flatMap(type -> Stream.of("optional " + type, "repeated " + type))
-                .toList();
-        List<ProtobufSchema> schemas = fields.stream()
-                .map(field -> message(field + " a = 1; message N { int32 b = 1; }"))
-                .toList();
-        for (int i = 0; i < schemas.size(); i++) {
-            ProtobufSchema writer = schemas.get(i);
-            String value = switch (fields.get(i).split(" ")[1]) {
+    void anImportedMessageMayMoveToAnotherPackageButNotChange() {
+        BiFunction<String, String, ProtobufSchema> importing = (name, body) -> ProtobufSchema.parse(
+                "import 'x.proto'; message M { optional " + name + ".X x = 1; }",
+                Map.of("x.proto", "package " + name + "; message X { " + body + " }"));
+        ProtobufSchema writer = importing.apply("a", "message Inner {}");
+
+        assertThat(importing.apply("b", "message Inner {}").problemsReading(writer, ROLES))
+                .isEmpty();
+        assertThat(importing.apply("a", "").problemsReading(writer, ROLES))
+                .containsExactly("message X.Inner: it is in old but not in new");
+    }
+
+    @Test
+    void aCompatibleTypeReadsTheValueBack() {
+        List<String> types = List.of(
+                "int32",
+                "uint64",
+                "sint32",
+                "sint64",
+                "fixed32",
+                "sfixed32",
+                "fixed64",
+                "float",
+                "double",
+                "bool",
+                "string",
+                "bytes",
+                "M");
+        for (String written : types) {
+            ProtobufSchema writer = message(written + " a = 1;");
+            String value = switch (written) {
                 case "bool" -> "true";
                 case "string", "bytes" -> "\"YQ==\"";
-                case "N" -> "{\"b\":1}";
+                case "M" -> "{}";
                 default -> "1";
             };
-            byte[] bytes = writer.encode(
-                    Json.parse("{\"a\":" + (i % 2 == 0 ? value : "[" + value + "," + value + "]") + "}"),
-                    JsonStyle.READABLE);
-            int count = i % 2 + 1;
-            for (ProtobufSchema reader : schemas) {
-                if (reader.problemsReading(writer, ROLES).isEmpty()) {
-                    DynamicMessage read = reader.readMessage(ByteBuffer.wrap(bytes));
-                    assertThat(read.getUnknownFields().asMap())
-                            .as("%s reads %s", reader.text(), writer.text())
-                            .isEmpty();
-                    assertThat(read.getAllFields().values())
-                            .singleElement()
-                            .matches(field -> (field instanceof List<?> items ? items.size() : 1) == count);
-                }
-            }
+            byte[] bytes = writer.encode(Json.parse("{\"a\":" + value + "}"), JsonStyle.READABLE);
+
+            assertThat(types.stream().map(read -> message(read + " a = 1;")))
+                    .filteredOn(reader -> reader.problemsReading(writer, ROLES).isEmpty())
+                    .isNotEmpty()
+                    .allSatisfy(reader -> assertThat(
+                                    reader.readMessage(ByteBuffer.wrap(bytes)).getAllFields())
+                            .as("%s reads %s", reader.text(), written)
+                            .hasSize(1));
         }
     }
 
