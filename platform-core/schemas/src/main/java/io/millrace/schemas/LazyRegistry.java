@@ -10,8 +10,6 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
-import io.millrace.api.http.Permission;
-import io.millrace.api.http.Route.Body;
 import io.millrace.api.http.RouteTable;
 import io.millrace.api.schema.RegisteredSchema;
 import io.millrace.api.schema.SchemaId;
@@ -19,12 +17,11 @@ import io.millrace.api.schema.SchemaRegistry;
 import io.millrace.schemas.connect.RegistryConverter;
 import io.millrace.schemas.format.SchemaType;
 import io.millrace.schemas.registry.QualifiedSubject;
-import java.io.IOException;
+import io.millrace.schemas.rest.RestApi;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
@@ -33,15 +30,15 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
 
     /** Serializers ask for {@code associations} first, and carry on only after a 404. */
     private static final Set<String> PATHS = Set.of(
-            "subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations", "dek-registry", "v1");
-
-    private static final RouteTable<LazyRegistry> ROUTES =
-            RouteTable.of(routes -> PATHS.forEach(path -> Stream.of("GET", "POST", "PUT", "DELETE")
-                    .forEach(method -> routes.on(
-                            method + " /" + path + "/**",
-                            Permission.AUTHENTICATED,
-                            Body.JSON,
-                            (self, call, _) -> self.handle(call)))));
+            "subjects",
+            "schemas",
+            "compatibility",
+            "config",
+            "mode",
+            "contexts",
+            "associations",
+            "dek-registry",
+            "v1/metadata");
 
     private final BundleContext context;
     /** Written under the monitor, which also guards {@code isClosed}. */
@@ -60,11 +57,11 @@ final class LazyRegistry implements HttpResource, SchemaRegistry, SchemaIdValida
 
     @Override
     public RouteTable<?> routes() {
-        return ROUTES;
+        return RestApi.ROUTES;
     }
 
     @Override
-    public HttpAnswer handle(HttpCall call) throws IOException {
+    public HttpAnswer handle(HttpCall call) throws Exception {
         return open().restApi().handle(call);
     }
 

@@ -14,10 +14,9 @@ final class ContextPrefix {
 
     private ContextPrefix() {}
 
-    /** Returns any other request as it is. */
     static HttpCall remove(HttpCall call) {
-        if (call.path().size() < 3 || !call.path().getFirst().equals("contexts")) {
-            return call;
+        if (call.path().size() > 3 && call.path().get(2).equals("contexts")) {
+            throw new HttpError(404, "contexts cannot be nested; name one context in the URL");
         }
         if (!call.path().get(1).matches(":?[^:]*:?")) {
             throw new HttpError(400, "context " + call.path().get(1) + " must have no colon");

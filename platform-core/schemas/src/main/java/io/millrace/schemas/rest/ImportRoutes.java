@@ -39,8 +39,8 @@ final class ImportRoutes {
         this.parser = parser;
     }
 
-    void addTo(Routes routes) {
-        routes.on("POST", "/schemas/import", this::importAll);
+    static void addTo(RestApi.Rows<ImportRoutes> routes) {
+        routes.on("POST /schemas/import", ImportRoutes::importAll);
     }
 
     private JsonNode importAll(Request request) {

@@ -29,16 +29,16 @@ final class KeyRoutes {
         this.store = store;
     }
 
-    void addTo(Routes routes) {
-        routes.on("GET", KEKS, this::keks)
-                .on("POST", KEKS, this::createKek)
-                .on("GET", KEKS + "/*", this::kek)
-                .on("GET", KEKS + "/*/deks", this::subjects)
-                .on("POST", KEKS + "/*/deks", this::createDek)
-                .on("GET", KEKS + "/*/deks/*", request -> dek(request, 1))
-                .on("POST", KEKS + "/*/deks/*", this::createDek)
-                .on("GET", KEKS + "/*/deks/*/versions", this::versions)
-                .on("GET", KEKS + "/*/deks/*/versions/*", request -> dek(request, request.version()));
+    static void addTo(RestApi.Rows<KeyRoutes> routes) {
+        routes.on("GET " + KEKS, KeyRoutes::keks)
+                .on("POST " + KEKS, KeyRoutes::createKek)
+                .on("GET " + KEKS + "/*", KeyRoutes::kek)
+                .on("GET " + KEKS + "/*/deks", KeyRoutes::subjects)
+                .on("POST " + KEKS + "/*/deks", KeyRoutes::createDek)
+                .on("GET " + KEKS + "/*/deks/*", (self, request) -> self.dek(request, 1))
+                .on("POST " + KEKS + "/*/deks/*", KeyRoutes::createDek)
+                .on("GET " + KEKS + "/*/deks/*/versions", KeyRoutes::versions)
+                .on("GET " + KEKS + "/*/deks/*/versions/*", (self, request) -> self.dek(request, request.version()));
     }
 
     private JsonNode keks(Request request) {

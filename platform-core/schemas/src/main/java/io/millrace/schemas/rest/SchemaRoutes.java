@@ -31,46 +31,42 @@ final class SchemaRoutes {
         this.views = new SchemaViews(parser);
     }
 
-    void addTo(Routes routes) {
-        routes.on("GET", "/schemas", this::schemas)
+    static void addTo(RestApi.Rows<SchemaRoutes> routes) {
+        routes.on("GET /schemas", SchemaRoutes::schemas)
                 .on(
-                        "GET",
-                        "/schemas/types",
-                        _ -> Json.array()
+                        "GET /schemas/types",
+                        (_, _) -> Json.array()
                                 .addAll(Stream.of(SchemaType.values())
                                         .map(type -> TextNode.valueOf(type.name()))
                                         .toList()))
                 .on(
-                        "GET",
-                        "/schemas/ids/*",
-                        request -> byId(request, request.id(), (state, version) -> withMaxId(state, version, request)))
+                        "GET /schemas/ids/*",
+                        (self, request) -> self.byId(
+                                request, request.id(), (state, version) -> self.withMaxId(state, version, request)))
                 .on(
-                        "GET",
-                        "/schemas/ids/*/schema",
-                        request -> byId(request, request.id(), (state, version) -> views.bare(state, version, request)))
+                        "GET /schemas/ids/*/schema",
+                        (self, request) -> self.byId(
+                                request, request.id(), (state, version) -> self.views.bare(state, version, request)))
                 .on(
-                        "GET",
-                        "/schemas/ids/*/subjects",
-                        request -> request.page(usages(request)
+                        "GET /schemas/ids/*/subjects",
+                        (self, request) -> request.page(self.usages(request)
                                 .map(SubjectVersion::subject)
                                 .distinct()
                                 .map(TextNode::valueOf)))
                 .on(
-                        "GET",
-                        "/schemas/ids/*/versions",
-                        request -> request.page(usages(request)
+                        "GET /schemas/ids/*/versions",
+                        (self, request) -> request.page(self.usages(request)
                                 .map(version -> Json.object()
                                         .put("subject", version.subject())
                                         .put("version", version.version()))))
                 .on(
-                        "GET",
-                        "/schemas/guids/*",
-                        request -> byId(
+                        "GET /schemas/guids/*",
+                        (self, request) -> self.byId(
                                 request,
                                 request.guid(),
-                                (state, version) -> views.withoutSubject(state, version, request)))
-                .on("GET", "/schemas/guids/*/ids", this::idsOfGuid)
-                .on("GET", "/contexts", this::contexts);
+                                (state, version) -> self.views.withoutSubject(state, version, request)))
+                .on("GET /schemas/guids/*/ids", SchemaRoutes::idsOfGuid)
+                .on("GET /contexts", SchemaRoutes::contexts);
     }
 
     private JsonNode contexts(Request request) {

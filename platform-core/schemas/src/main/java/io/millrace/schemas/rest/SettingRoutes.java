@@ -30,21 +30,22 @@ final class SettingRoutes {
         this.store = store;
     }
 
-    void addTo(Routes routes) {
+    static void addTo(RestApi.Rows<SettingRoutes> routes) {
         routes.on(
-                        "GET",
-                        "/config",
-                        _ -> store.read(state -> state.effectiveConfig(GLOBAL)).toJson())
-                .on("PUT", "/config", request -> updateConfig(request, administered(request, GLOBAL)))
-                .on("DELETE", "/config", request -> deleteConfig(administered(request, GLOBAL)))
-                .on("GET", "/config/*", this::subjectConfig)
-                .on("PUT", "/config/*", request -> updateConfig(request, configured(request)))
-                .on("DELETE", "/config/*", request -> deleteConfig(configured(request)))
-                .on("GET", "/mode", _ -> json(store.read(state -> state.effectiveMode(GLOBAL))))
-                .on("PUT", "/mode", request -> setMode(request, administered(request, GLOBAL)))
-                .on("GET", "/mode/*", this::subjectMode)
-                .on("PUT", "/mode/*", request -> setMode(request, administered(request, request.scope())))
-                .on("DELETE", "/mode/*", request -> deleteMode(administered(request, request.scope())));
+                        "GET /config",
+                        (self, _) -> self.store
+                                .read(state -> state.effectiveConfig(GLOBAL))
+                                .toJson())
+                .on("PUT /config", (self, request) -> self.updateConfig(request, administered(request, GLOBAL)))
+                .on("DELETE /config", (self, request) -> self.deleteConfig(administered(request, GLOBAL)))
+                .on("GET /config/*", SettingRoutes::subjectConfig)
+                .on("PUT /config/*", (self, request) -> self.updateConfig(request, configured(request)))
+                .on("DELETE /config/*", (self, request) -> self.deleteConfig(configured(request)))
+                .on("GET /mode", (self, _) -> json(self.store.read(state -> state.effectiveMode(GLOBAL))))
+                .on("PUT /mode", (self, request) -> self.setMode(request, administered(request, GLOBAL)))
+                .on("GET /mode/*", SettingRoutes::subjectMode)
+                .on("PUT /mode/*", (self, request) -> self.setMode(request, administered(request, request.scope())))
+                .on("DELETE /mode/*", (self, request) -> self.deleteMode(administered(request, request.scope())));
     }
 
     private static String administered(Request request, String scope) {

@@ -37,25 +37,25 @@ final class SubjectRoutes {
         this.views = new SchemaViews(parser);
     }
 
-    void addTo(Routes routes) {
-        routes.on("GET", "/subjects", this::subjects)
-                .on("POST", "/subjects/*", this::lookUp)
-                .on("DELETE", "/subjects/*", this::deleteSubject)
-                .on("GET", "/subjects/*/metadata", this::latestWithMetadata)
-                .on("GET", "/subjects/*/versions", this::versions)
-                .on("POST", "/subjects/*/versions", this::register)
+    static void addTo(RestApi.Rows<SubjectRoutes> routes) {
+        routes.on("GET /subjects", SubjectRoutes::subjects)
+                .on("POST /subjects/*", SubjectRoutes::lookUp)
+                .on("DELETE /subjects/*", SubjectRoutes::deleteSubject)
+                .on("GET /subjects/*/metadata", SubjectRoutes::latestWithMetadata)
+                .on("GET /subjects/*/versions", SubjectRoutes::versions)
+                .on("POST /subjects/*/versions", SubjectRoutes::register)
                 .on(
-                        "GET",
-                        "/subjects/*/versions/*",
-                        request -> withVersion(request, (state, version) -> views.version(state, version, request)))
-                .on("DELETE", "/subjects/*/versions/*", this::deleteVersion)
+                        "GET /subjects/*/versions/*",
+                        (self, request) -> self.withVersion(
+                                request, (state, version) -> self.views.version(state, version, request)))
+                .on("DELETE /subjects/*/versions/*", SubjectRoutes::deleteVersion)
                 .on(
-                        "GET",
-                        "/subjects/*/versions/*/schema",
-                        request -> withVersion(request, (state, version) -> views.bare(state, version, request)))
-                .on("GET", "/subjects/*/versions/*/referencedby", this::referrers)
-                .on("POST", "/compatibility/subjects/*/versions", this::checkSubject)
-                .on("POST", "/compatibility/subjects/*/versions/*", this::checkVersion);
+                        "GET /subjects/*/versions/*/schema",
+                        (self, request) ->
+                                self.withVersion(request, (state, version) -> self.views.bare(state, version, request)))
+                .on("GET /subjects/*/versions/*/referencedby", SubjectRoutes::referrers)
+                .on("POST /compatibility/subjects/*/versions", SubjectRoutes::checkSubject)
+                .on("POST /compatibility/subjects/*/versions/*", SubjectRoutes::checkVersion);
     }
 
     private JsonNode subjects(Request request) {

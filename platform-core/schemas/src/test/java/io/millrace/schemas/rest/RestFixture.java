@@ -12,8 +12,6 @@ import io.millrace.schemas.store.InMemoryTopic;
 import io.millrace.schemas.store.KeyStore;
 import io.millrace.schemas.store.RegistryStore;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -97,8 +95,10 @@ abstract class RestFixture {
                     query,
                     Map.of(),
                     new ByteArrayInputStream(body.replace('\'', '"').getBytes(UTF_8))));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
         }
     }
 }

@@ -36,7 +36,7 @@ class SecuredNodeIT {
     @TempDir
     private Path directory;
 
-    /** {@code ReleasedRoutesIT} keeps that list equal to what a node serves. */
+    /** {@code ReleasedRoutesTest} keeps that list equal to the route tables. */
     @Test
     void everyRouteHasARowInTheTable() throws Exception {
         List<String> rows = AccessRow.all().stream().map(AccessRow::route).toList();

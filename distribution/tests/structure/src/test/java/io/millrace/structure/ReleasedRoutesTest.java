@@ -5,11 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.api.http.Permission;
 import io.millrace.api.http.Route;
 import io.millrace.api.http.RouteTable;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class RoutesTest {
+class ReleasedRoutesTest {
+
+    /** The console's files and the prefix for schema contexts are not routes of their own. */
+    @Test
+    void theRoutesAreTheReleasedOnes() throws IOException {
+        ReleasedList.of("routes")
+                .assertMatches(RouteTables.routes()
+                        .map(RouteTables::name)
+                        .filter(route -> !route.matches(".*\\*\\*|GET /console(/console)?"))
+                        .collect(Collectors.toCollection(TreeSet::new)));
+    }
 
     @Test
     void noRouteIsHiddenByAnEarlierOne() {
