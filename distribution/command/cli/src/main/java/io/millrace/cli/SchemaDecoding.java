@@ -15,6 +15,7 @@ final class SchemaDecoding {
     private final boolean keys;
     private final boolean values;
     private boolean isAvailable = true;
+    private TopicConverters converters;
 
     SchemaDecoding(KafkaTarget target, boolean keys, boolean values) {
         this.target = target;
@@ -40,7 +41,10 @@ final class SchemaDecoding {
 
     List<ConsumerRecord<byte[], byte[]>> decode(List<ConsumerRecord<byte[], byte[]>> records) {
         try {
-            return TopicConverters.ofRegistry(target.node(), keys, values).read(records);
+            if (converters == null) {
+                converters = TopicConverters.ofRegistry(target.node(), keys, values);
+            }
+            return converters.read(records);
         } catch (IOException e) {
             System.err.println("warning: records with a schema id are printed as stored: " + e.getMessage());
             isAvailable = false;

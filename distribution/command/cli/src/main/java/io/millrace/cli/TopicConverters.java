@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.cli.record.InputRecord;
+import io.millrace.cli.record.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ final class TopicConverters {
     private final Map<String, Object> selections = new HashMap<>();
     /** Whether a record that cannot be deserialized is returned as stored. */
     private boolean isLenient;
+
+    private boolean hasWarned;
 
     /** Returns converters that read only with the built-in schema registry, and leave other records as they are. */
     static TopicConverters ofRegistry(Rest node, boolean keys, boolean values) {
@@ -104,6 +107,11 @@ final class TopicConverters {
             if (item.get("problem") != null && !isLenient) {
                 throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": "
                         + item.get("problem"));
+            }
+            if (item.get("problem") != null && !hasWarned) {
+                hasWarned = true;
+                System.err.println("warning: records that cannot be decoded are printed as stored: "
+                        + Printable.of(item.get("problem").toString()));
             }
             read.add(new ConsumerRecord<>(
                     topic,
