@@ -38,6 +38,9 @@ public final class RegistryStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryStore.class);
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
     private static final int MIN_ATTEMPTS = 3;
+    /** A write with more changes gets more time. */
+    private static final int BULK_CHANGES = 10;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Waits before another attempt, so that two nodes do not keep fencing each other. */
@@ -68,7 +71,7 @@ public final class RegistryStore implements AutoCloseable {
     private volatile Future<?> overdueRead = CompletableFuture.completedFuture(null);
 
     private final Lock writerLock = new ReentrantLock(true);
-    /** Whether this node was the log's writer when it last tried. Guarded by the writer lock. */
+    /** Whether this node was the log's writer, with the usual timeout, when it last tried. Guarded by the writer lock. */
     private boolean isWriter;
     /** The highest ids of the writers before this one, by context. Guarded by the writer lock. */
     private Map<String, Integer> inheritedIds = Map.of();
@@ -175,7 +178,8 @@ public final class RegistryStore implements AutoCloseable {
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
             for (int attempt = 1; attempt <= MIN_ATTEMPTS || System.nanoTime() - deadline < 0; attempt++) {
                 long started = System.nanoTime();
-                Optional<Decision<T>> committed = tryWrite(command);
+                Optional<Decision<T>> committed =
+                        tryWrite(command, preview.changes().size() > BULK_CHANGES);
                 if (committed.isPresent()) {
                     return committed.get().result();
                 }
@@ -190,13 +194,13 @@ public final class RegistryStore implements AutoCloseable {
         }
     }
 
-    private <T> Optional<Decision<T>> tryWrite(Function<RegistryState, Decision<T>> command) {
+    private <T> Optional<Decision<T>> tryWrite(Function<RegistryState, Decision<T>> command, boolean isBulk) {
         if (takeOverAdvice != null && replica.isForeign()) {
             throw new RegistryException(ErrorCode.NOT_PERMITTED, takeOverAdvice);
         }
-        if (!isWriter) {
-            inheritedIds = log.fenceOtherWriters();
-            isWriter = true;
+        if (!isWriter || isBulk) {
+            inheritedIds = log.fenceOtherWriters(isBulk);
+            isWriter = !isBulk;
         }
         catchUp();
         inheritedIds.forEach(this::restoreHighestId);
@@ -206,7 +210,7 @@ public final class RegistryStore implements AutoCloseable {
             if (!log.append(decision.changes())) {
                 return Optional.empty();
             }
-            isWriter = true;
+            isWriter = !isBulk;
             isFull = false;
             catchUp();
         }

@@ -27,9 +27,10 @@ public interface SchemaLog extends AutoCloseable {
      * Creates the log if necessary, and makes this node its only writer. An earlier writer's append is then either
      * readable or will never be.
      *
+     * @param isForBulkWrite whether the next append may take long; readers wait as long if this node dies in it
      * @return by context, the highest id that earlier writers assigned, even if the log has lost their records since
      */
-    Map<String, Integer> fenceOtherWriters();
+    Map<String, Integer> fenceOtherWriters(boolean isForBulkWrite);
 
     /**
      * Appends all changes or none, durably.

@@ -40,6 +40,9 @@ public final class SchemaTopic implements SchemaLog {
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(5);
     /** Exceeds the transaction timeout plus the 10 s between a Kafka broker's checks for it. */
     private static final int TIMEOUT_MS = 20_000;
+    /** An import has up to tens of megabytes. */
+    private static final Map<String, Object> BULK_WRITE =
+            Map.of("transaction.timeout.ms", 60_000, "max.block.ms", 60_000, "batch.size", 256 << 10);
     /** An unclean election could lose an id that is in use. */
     private static final Map<String, String> CONFIG = Map.ofEntries(
             Map.entry("delete.retention.ms", Long.toString(Duration.ofDays(1).toMillis())),
@@ -58,6 +61,8 @@ public final class SchemaTopic implements SchemaLog {
     private Reader reader;
     /** From the second topic. Used only by the writing thread. */
     private final Map<String, Integer> assignedIds = new HashMap<>();
+    /** Used only by the writing thread. */
+    private boolean isForBulkWrite;
 
     /** @param broker the settings with which a Kafka client reaches the broker */
     public SchemaTopic(String topic, Map<String, String> broker) {
@@ -84,6 +89,7 @@ public final class SchemaTopic implements SchemaLog {
         settings.putAll(Map.of("enable.idempotence", true, "acks", "all", "linger.ms", 0));
         settings.putAll(Map.of("retry.backoff.ms", 10, "max.block.ms", TIMEOUT_MS));
         settings.putAll(transactional);
+        settings.putAll(isForBulkWrite ? BULK_WRITE : Map.of());
         try (var _ = PluginScope.of(Admin.class.getClassLoader())) {
             return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         }
@@ -121,7 +127,8 @@ public final class SchemaTopic implements SchemaLog {
     }
 
     @Override
-    public Map<String, Integer> fenceOtherWriters() {
+    public Map<String, Integer> fenceOtherWriters(boolean isForBulkWrite) {
+        this.isForBulkWrite = isForBulkWrite;
         writer.close();
         try {
             // Look first: a user without the CREATE permission may still use existing topics.

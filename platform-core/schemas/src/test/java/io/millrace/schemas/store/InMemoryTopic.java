@@ -95,7 +95,7 @@ public final class InMemoryTopic {
         }
 
         @Override
-        public Map<String, Integer> fenceOtherWriters() {
+        public Map<String, Integer> fenceOtherWriters(boolean isForBulkWrite) {
             writer = this;
             return Map.copyOf(highestIds);
         }
