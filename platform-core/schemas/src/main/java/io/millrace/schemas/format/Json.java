@@ -3,6 +3,7 @@ package io.millrace.schemas.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
@@ -91,6 +92,19 @@ public final class Json {
     /** @throws InvalidDataException unless the text is exactly one JSON value */
     public static JsonNode parse(String text) {
         return parse(text.getBytes(UTF_8));
+    }
+
+    /** Counts the names, values and brackets before the first syntax error, without building a tree. */
+    public static long countTokens(byte[] json) {
+        long count = 0;
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            while (parser.nextToken() != null) {
+                count++;
+            }
+        } catch (IOException _) {
+            // parse() stops at the same place and reports it.
+        }
+        return count;
     }
 
     public static byte[] bytes(JsonNode value) {

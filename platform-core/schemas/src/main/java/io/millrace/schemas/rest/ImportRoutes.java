@@ -28,6 +28,8 @@ final class ImportRoutes {
 
     /** JSON escapes and repeated texts make a request larger than what the registry holds of it. */
     private static final int MAX_EXPANSION = 2;
+    /** A version has about 20 tokens and counts 600 bytes. Once parsed, a token takes up to 100 bytes. */
+    private static final int MIN_BYTES_PER_TOKEN = 16;
 
     private final RegistryStore store;
     private final KeyStore keys;
@@ -62,14 +64,21 @@ final class ImportRoutes {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(body))) {
             byte[] json = in.readNBytes(limit);
             if (in.read() >= 0) {
-                throw new RegistryException(
-                        ErrorCode.SCHEMA_TOO_LARGE,
-                        "the import has more than " + limit + " bytes; raise " + SizeLimit.SETTING);
+                throw tooLarge(limit + " bytes");
+            }
+            long maxTokens = store.limit().maxBytes() / MIN_BYTES_PER_TOKEN;
+            if (Json.countTokens(json) > maxTokens) {
+                throw tooLarge(maxTokens + " JSON tokens");
             }
             return json;
         } catch (IOException e) {
             throw new RegistryException(ErrorCode.INVALID_REQUEST, "the body is not valid gzip: " + e.getMessage(), e);
         }
+    }
+
+    private static RegistryException tooLarge(String limit) {
+        return new RegistryException(
+                ErrorCode.SCHEMA_TOO_LARGE, "the import has more than " + limit + "; raise " + SizeLimit.SETTING);
     }
 
     private static RegistryImport read(Request request) {

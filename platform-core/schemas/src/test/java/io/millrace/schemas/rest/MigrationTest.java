@@ -1,13 +1,18 @@
 package io.millrace.schemas.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.store.SizeLimit;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +64,24 @@ class MigrationTest extends RestFixture {
         assertThat(ok("GET " + KEKS)).isEqualTo("[]");
         assertThat(register("new", schema("'double'"))).isEqualTo(10);
         assertThat(register(":.eu:new", schema("'double'"))).isEqualTo(6);
+    }
+
+    @Test
+    void aCompressedImportIsBoundedByWhatItExpandsTo() throws IOException {
+        start(topic.startNode(new SizeLimit(32_000)));
+
+        assertThat(importCompressed("{'versions':[" + "{},".repeat(1_000) + "{}]}"))
+                .contains("42209", "more than 2000 JSON tokens");
+        assertThat(importCompressed(" ".repeat(64_000) + "{}")).contains("42209", "more than 64000 bytes");
+        assertThat(importCompressed(CONTENTS.formatted(""))).isEqualTo("{\"added\":3}");
+    }
+
+    private String importCompressed(String json) throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(compressed)) {
+            out.write(json.replace('\'', '"').getBytes(UTF_8));
+        }
+        return new String(send("POST /schemas/import", compressed.toByteArray()).body(), UTF_8);
     }
 
     @Test

@@ -82,6 +82,10 @@ abstract class RestFixture {
     }
 
     private HttpAnswer send(String request, String body) {
+        return send(request, body.replace('\'', '"').getBytes(UTF_8));
+    }
+
+    final HttpAnswer send(String request, byte[] body) {
         String[] parts = request.split("[ ?&]");
         Map<String, List<String>> query = Stream.of(parts)
                 .skip(2)
@@ -94,7 +98,7 @@ abstract class RestFixture {
                     List.of(parts[1].substring(1).split("/")),
                     query,
                     Map.of(),
-                    new ByteArrayInputStream(body.replace('\'', '"').getBytes(UTF_8))));
+                    new ByteArrayInputStream(body)));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
