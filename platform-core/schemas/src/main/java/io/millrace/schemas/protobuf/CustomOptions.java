@@ -105,7 +105,7 @@ final class CustomOptions {
         try {
             String name = name(option).replace('(', '[').replace(')', ']');
             TextFormat.merge(name + ": " + option.getAggregateValue(), declarations, compiled);
-            return compiled.buildPartial();
+            return compiled.build();
         } catch (TextFormat.ParseException | UninitializedMessageException _) {
             return options.getDefaultInstanceForType();
         }

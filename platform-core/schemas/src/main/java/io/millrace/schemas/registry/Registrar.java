@@ -98,7 +98,7 @@ public final class Registrar {
         }
         boolean isNumbered = request.version() != 0 || contract.version().isPresent();
         SchemaSource given = request.source().withContract(isNumbered ? contract.withVersion(number) : contract);
-        SchemaSource source = given.withText(texts.choose(state, subject, given, normalizes(state, request)));
+        SchemaSource source = texts.choose(state, subject, given, normalizes(state, request));
         String context = QualifiedSubject.parse(subject).context();
         int id = state.versionsWith(SchemaId.of(source.guid())).stream()
                 .filter(version ->

@@ -127,6 +127,20 @@ class EquivalentSchemasTest {
                 .isEqualTo(2);
     }
 
+    @Test
+    void normalizingIgnoresTheOrderOfReferencesInAnotherSubject() {
+        register("a", source(PROTOBUF, "message A {}"), false);
+        register("b", source(PROTOBUF, "message B {}"), false);
+        Reference a = new Reference("a.proto", "a", 1);
+        Reference b = new Reference("b.proto", "b", 1);
+        int id = register("first", source(PROTOBUF, "import 'a.proto'; import 'b.proto';", a, b), true)
+                .id();
+        SchemaSource reordered = source(PROTOBUF, "import 'b.proto'; import 'a.proto';", b, a);
+
+        assertThat(register("second", reordered, true).id()).isEqualTo(id);
+        assertThat(register("third", reordered, false).id()).isNotEqualTo(id);
+    }
+
     private Equal compare(SchemaType type, String first, String second) {
         List<Boolean> shared = List.of(
                 sharesId(type, first, "other", second, false),

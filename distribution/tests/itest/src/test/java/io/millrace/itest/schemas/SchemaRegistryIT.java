@@ -69,6 +69,24 @@ class SchemaRegistryIT {
     }
 
     @Test
+    void twoFormsOfASchemaShareAnIdAndAChangedPackageIsRejected() throws Exception {
+        String file = "syntax = 'proto3'; package crm; import 'confluent/meta.proto'; message Person { %s }";
+        String tagged = file.formatted("string ssn = 1 [(confluent.field_meta).tags = 'PII'];");
+        int id = registry.register("people-value", "PROTOBUF", tagged);
+        String serialized = node.get("/schemas/ids/" + id + "?format=serialized")
+                .get("schema")
+                .asText();
+
+        assertThat(registry.register("staff-value", "PROTOBUF", serialized)).isEqualTo(id);
+        assertThat(registry.register("guests-value", "PROTOBUF", file.formatted("string ssn = 1;")))
+                .isNotEqualTo(id);
+        assertThatThrownBy(() -> registry.register("people-value", "PROTOBUF", tagged.replace("crm", "hr")))
+                .hasMessageContainingAll("409", "the package");
+        assertThat(registry.register("commented-value", "AVRO", "/* An order. */" + ORDER))
+                .isEqualTo(registry.register("uncommented-value", "AVRO", ORDER));
+    }
+
+    @Test
     void theRestProxyEncodesAndTheConsoleDecodes() throws Exception {
         String cluster = node.get("/v3/clusters").at("/data/0/cluster_id").asText();
         node.send("POST", "/v3/clusters/" + cluster + "/topics", "{\"topic_name\": \"orders\"}");
