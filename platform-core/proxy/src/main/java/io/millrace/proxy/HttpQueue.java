@@ -21,6 +21,9 @@ final class HttpQueue implements AutoCloseable {
 
     private static final int SOLE_LEADER_MS = 1_000;
 
+    /** The size of the latest record in a response. */
+    volatile long recordBytes = 1;
+
     private final AtomicInteger turns = new AtomicInteger();
     /** A quota would otherwise hold back only the connection that exceeded it. In {@link #now} time. */
     private volatile long throttledUntil = now();
@@ -95,8 +98,7 @@ final class HttpQueue implements AutoCloseable {
      *
      * @throws org.apache.kafka.common.KafkaException if it cannot tell whether the queue is empty
      */
-    void receive(QueueReceiver receiver, int maxRecords, long waitMs, QueueReceiver.Sink sink)
-            throws InterruptedException {
+    void receive(QueueReceiver receiver, long waitMs, QueueReceiver.Sink sink) throws InterruptedException {
         leaders();
         long deadline = now() + waitMs;
         if (throttledUntil > deadline) {
@@ -112,7 +114,7 @@ final class HttpQueue implements AutoCloseable {
                 // The first round waits nowhere, so that an empty leader does not delay the others' records.
                 int wait = Math.clamp(deadline - now(), 0, all.size() == 1 ? SOLE_LEADER_MS : round == 0 ? 0 : TURN_MS);
                 try {
-                    receiver.fetch(all.get(Math.floorMod(first + i, all.size())), maxRecords, wait, sink);
+                    receiver.fetch(all.get(Math.floorMod(first + i, all.size())), wait, sink);
                 } catch (RetriableException e) {
                     failed = e;
                     Thread.sleep(wait > 0 ? Math.min(wait, RETRY_MS) : 0);

@@ -109,12 +109,17 @@ final class HttpQueues implements AutoCloseable {
 
     /** Counts a record of a response until its receive is finished. Returns false at the limit, but never for its first. */
     synchronized boolean charge(Lease lease, long size) {
+        lease.queue.recordBytes = size;
         if (lease.bytes > 0 && bytes >= maxBytes && settle() >= maxBytes) {
             return false;
         }
         lease.bytes += size;
         bytes += size;
         return true;
+    }
+
+    synchronized long freeBytes() {
+        return maxBytes - settle();
     }
 
     private long settle() {

@@ -42,6 +42,9 @@ final class QueueReceiver implements AutoCloseable {
 
     /** Takes the records of a fetch. */
     interface Sink {
+        /** Returns how many records to ask for; at least 1. */
+        int room();
+
         /** @return false if it has no room; the record is then released */
         boolean offer(String receipt, int partition, Record record, int deliveryCount);
     }
@@ -86,7 +89,8 @@ final class QueueReceiver implements AutoCloseable {
     }
 
     /** @throws KafkaException if the request or a partition fails, and no record was acquired */
-    synchronized void fetch(Leader from, int maxRecords, int waitMs, Sink sink) {
+    synchronized void fetch(Leader from, int waitMs, Sink sink) {
+        int maxRecords = sink.room();
         locks.clear();
         leader = from;
         List<TopicIdPartition> partitions =

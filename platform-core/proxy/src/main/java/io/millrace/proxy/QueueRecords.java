@@ -10,7 +10,6 @@ import io.millrace.caller.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -28,23 +27,26 @@ final class QueueRecords implements QueueReceiver.Sink {
 
     final ArrayNode json = Json.MAPPER.createArrayNode();
 
-    private final String topic;
+    private final HttpQueues queues;
+    private final HttpQueues.Lease lease;
     private final Format format;
     private final CallerSchemas schemas;
-    private final LongPredicate memory;
     private final int maxRecords;
     private long bytes;
 
-    /**
-     * @param format that of the values; null for text
-     * @param memory reserves bytes, or returns false
-     */
-    QueueRecords(String topic, Format format, CallerSchemas schemas, int maxRecords, LongPredicate memory) {
-        this.topic = topic;
+    /** @param format that of the values; null for text */
+    QueueRecords(HttpQueues queues, HttpQueues.Lease lease, Format format, CallerSchemas schemas, int maxRecords) {
+        this.queues = queues;
+        this.lease = lease;
         this.format = format;
         this.schemas = schemas;
         this.maxRecords = maxRecords;
-        this.memory = memory;
+    }
+
+    /** A record that is acquired but does not fit loses an attempt. */
+    @Override
+    public int room() {
+        return Math.clamp(Math.min(MAX_RESPONSE_BYTES, queues.freeBytes()) / lease.queue.recordBytes, 1, maxRecords);
     }
 
     @Override
@@ -54,13 +56,13 @@ final class QueueRecords implements QueueReceiver.Sink {
         }
         ObjectNode entry = Json.object()
                 .put("receipt", receipt)
-                .put("topic", topic)
+                .put("topic", lease.id.topic())
                 .put("partition", partition)
                 .put("offset", record.offset())
                 .put("timestamp", record.timestamp())
                 .put("delivery_count", deliveryCount);
         ConsumerRecord<byte[], byte[]> data = new ConsumerRecord<>(
-                topic,
+                lease.id.topic(),
                 partition,
                 record.offset(),
                 Utils.toNullableArray(record.key()),
@@ -73,7 +75,7 @@ final class QueueRecords implements QueueReceiver.Sink {
             put(headers.addObject().put("name", header.key()), "value", header.value(), null);
         }
         String text = entry.toString();
-        if (!memory.test(text.length())) {
+        if (!queues.charge(lease, text.length())) {
             return false;
         }
         bytes += text.length();

@@ -79,9 +79,8 @@ final class QueueRoutes {
                         call.caller().orElse(""), clients.broker().clientSettings(clients.principal()), group, topic),
                 clients.broker().nodeId());
         try {
-            QueueRecords records =
-                    new QueueRecords(topic, format, schemas.get(), maxRecords, size -> queues.charge(lease, size));
-            lease.queue.receive(lease.receiver, maxRecords, waitMs, records);
+            QueueRecords records = new QueueRecords(queues, lease, format, schemas.get(), maxRecords);
+            lease.queue.receive(lease.receiver, waitMs, records);
             ObjectNode response = Json.object();
             response.set("records", records.json);
             return Json.response(response.put("lock_ms", lease.receiver.lockMs()));

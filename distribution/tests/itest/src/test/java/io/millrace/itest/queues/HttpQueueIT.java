@@ -211,13 +211,14 @@ class HttpQueueIT {
 
     @Test
     @Tag(Suite.COMPAT)
-    void aCallerHasItsOwnPermissionsReceiptsAndQuota() throws Exception {
-        try (SecuredNode node = SecuredNode.start(directory, Map.of());
+    void aCallerHasItsOwnPermissionsReceiptsAndQuotaOnEveryNode() throws Exception {
+        try (SecuredNode node = SecuredNode.start(directory.resolve("a"), Map.of());
+                SecuredNode other = join(node, directory.resolve("b"));
                 Admin admin = node.admin()) {
             createQueue(admin);
             node.addUser("ann", "");
-            Client ann = (action, body) -> node.send("ann", "POST", "/queues/workers/" + action, body);
-            Client root = (action, body) -> node.send(SecuredNode.ADMIN, "POST", "/queues/workers/" + action, body);
+            Client ann = as("ann", node);
+            Client root = as(SecuredNode.ADMIN, node);
             String job = "{\"records\": [{\"value\": \"" + "x".repeat(200_000) + "\"}]}";
             node.succeed("POST", "/topics/jobs", job);
 
@@ -228,7 +229,8 @@ class HttpQueueIT {
             grant(admin, ResourceType.TOPIC, "jobs", AclOperation.READ);
             JsonNode record = root.receiveOne();
             assertThat(ann.settle("acknowledge", record)).isEqualTo(409);
-            assertThat(root.settle("release", record)).isEqualTo(204);
+            assertThat(as("ann", other).settle("acknowledge", record)).isEqualTo(409);
+            assertThat(as(SecuredNode.ADMIN, other).settle("release", record)).isEqualTo(204);
 
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
                             new ClientQuotaEntity(Map.of("user", "ann")),
@@ -240,6 +242,21 @@ class HttpQueueIT {
                             .body())
                     .contains("429", "quota");
         }
+    }
+
+    private static Client as(String user, SecuredNode node) {
+        return (action, body) -> node.send(user, "POST", "/queues/workers/" + action, body);
+    }
+
+    /** The new node shares the settings and the certificate of the first. */
+    private static SecuredNode join(SecuredNode first, Path home) throws Exception {
+        Files.createDirectories(home);
+        try (var files = Files.walk(first.file("etc"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, home.resolve(first.file("").relativize(file)));
+            }
+        }
+        return SecuredNode.start(home, Map.of(), "--join", first.kafkaAddress());
     }
 
     private static void grant(Admin admin, ResourceType type, String name, AclOperation operation) throws Exception {
