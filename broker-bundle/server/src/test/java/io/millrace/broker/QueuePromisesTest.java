@@ -231,6 +231,66 @@ class QueuePromisesTest {
     }
 
     @Test
+    void committedRecordsSurviveAClosedMemberALoweredLimitAndAReset() throws Exception {
+        create("paid", "share.isolation.level", "read_committed");
+        try (var producer = queues.producer("transactional.id", "payer", "linger.ms", "60000")) {
+            producer.initTransactions();
+            for (String value : List.of("aborted", "committed")) {
+                producer.beginTransaction();
+                IntStream.range(0, 200).forEach(i -> producer.send(job("paid", i, value)));
+                producer.flush();
+                if (value.equals("aborted")) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                }
+            }
+        }
+        try (var member = queues.member("paid", "share.acquire.mode", "record_limit", "max.poll.records", "20")) {
+            for (boolean holds = false; !holds; ) {
+                var records = member.poll(Duration.ofMillis(20));
+                holds = records.count() > 1
+                        && records.iterator().next().deliveryCount().orElseThrow() == 2;
+                if (!holds) {
+                    records.forEach(record -> member.acknowledge(record, AcknowledgeType.RELEASE));
+                }
+            }
+            // These records now fail at the limit, but not alone.
+            queues.configure("paid", "share.delivery.count.limit", "2");
+        }
+        try (var member = queues.member("paid")) {
+            assertThat(accept(member, 200)).hasSize(200).containsOnly("committed");
+        }
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        IntStream.range(0, PARTITIONS).forEach(partition -> starts.put(new TopicPartition("paid", partition), 0L));
+        queues.admin.alterShareGroupOffsets("paid", starts).all().get();
+        try (var member = queues.member("paid")) {
+            assertThat(receive(member, 200, _ -> AcknowledgeType.ACCEPT))
+                    .hasSize(200)
+                    .allMatch(record -> record.deliveryCount().orElseThrow() == 1);
+        }
+    }
+
+    @Test
+    void noRecordArrivesBeforeItsDeliveryTimeOrTheEndOfItsBackoff() throws Exception {
+        create("later", "share.retry.backoff.ms", "300");
+        long first = System.currentTimeMillis() + 500;
+        Map<String, Long> notBefore = new HashMap<>();
+        send(1_000, "snappy", i -> {
+            notBefore.put("job " + i, first + i);
+            return deliverAt(Long.toString(first + i), job("later", i, "job " + i));
+        });
+        try (var member = queues.member("later")) {
+            receive(member, 2_000, record -> {
+                long now = System.currentTimeMillis();
+                assertThat(now).isGreaterThanOrEqualTo(notBefore.put(record.value(), now + 300));
+                return record.deliveryCount().orElseThrow() == 1 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT;
+            });
+        }
+        assertThat(lag("later")).isZero();
+    }
+
+    @Test
     void aCompactedDeadLetterTopicGetsRecordsWithoutAKey() throws Exception {
         createDeadLetterTopic("dlq.keyless", "cleanup.policy", "compact");
         create("keyless", DEAD_LETTERS, "dlq.keyless");

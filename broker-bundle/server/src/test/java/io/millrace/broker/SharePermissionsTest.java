@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,13 @@ class SharePermissionsTest {
                                 "ann",
                                 List.of(new Wish("READ", "TOPIC", "orders"), new Wish("WRITE", "TOPIC", "dlq.orders")));
                 assertThat(errors(ann, topic)).containsOnly(Errors.NONE);
+
+                var pause = new ShareAcknowledgeRequestData().setGroupId("g").setMemberId("another");
+                pause.unknownTaggedFields().add(new RawTaggedField(10_000, new byte[16]));
+                var paused = (ShareAcknowledgeResponseData) ann.call(ApiKeys.SHARE_ACKNOWLEDGE, 2, pause);
+                assertThat(Errors.forCode(paused.errorCode()))
+                        .as("only a node may pause a member")
+                        .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
             }
         }
     }

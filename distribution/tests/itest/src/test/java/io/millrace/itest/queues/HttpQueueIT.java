@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -206,6 +207,30 @@ class HttpQueueIT {
             assertThat(at(node).receive(9, 60_000))
                     .extracting(record -> record.path("value").asText())
                     .containsExactly("held");
+        }
+    }
+
+    @Test
+    @Tag(Suite.FAULTS)
+    void unacknowledgedResponsesStayWithinTheirShareOfTheHeap() throws Exception {
+        try (Millrace node = Millrace.startWith(Map.of("MILLRACE_OPTS", "-Xmx256m"), directory.resolve("data"));
+                Admin admin = Admin.create(ClientSettings.of(node.bootstrap()))) {
+            createQueue(admin);
+            produce(
+                    node.bootstrap(),
+                    Collections.nCopies(60, "x".repeat(900_000)).toArray(String[]::new));
+            List<JsonNode> held = new ArrayList<>();
+            HttpResponse<String> response;
+            while ((response = at(node).post("receive", "{\"topic\": \"jobs\", \"max_records\": 500}")).statusCode()
+                    == 200) {
+                JSON.readTree(response.body()).path("records").forEach(held::add);
+                assertThat(held).hasSizeLessThan(20);
+            }
+            assertThat(response.body()).contains("429", "bytes of unacknowledged records");
+
+            assertThat(at(node).settle("acknowledge", held.toArray(JsonNode[]::new)))
+                    .isEqualTo(204);
+            at(node).receiveOne();
         }
     }
 
