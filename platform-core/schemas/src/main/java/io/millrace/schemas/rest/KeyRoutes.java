@@ -13,6 +13,7 @@ import io.millrace.schemas.registry.RegistryException;
 import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.store.KeyStore;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,10 +36,10 @@ final class KeyRoutes {
                 .on("GET " + KEKS + "/*", KeyRoutes::kek)
                 .on("GET " + KEKS + "/*/deks", KeyRoutes::subjects)
                 .on("POST " + KEKS + "/*/deks", KeyRoutes::createDek)
-                .on("GET " + KEKS + "/*/deks/*", (self, request) -> self.dek(request, 1))
+                .on("GET " + KEKS + "/*/deks/*", (self, request) -> self.dek(request, () -> 1))
                 .on("POST " + KEKS + "/*/deks/*", KeyRoutes::createDek)
                 .on("GET " + KEKS + "/*/deks/*/versions", KeyRoutes::versions)
-                .on("GET " + KEKS + "/*/deks/*/versions/*", (self, request) -> self.dek(request, request.version()));
+                .on("GET " + KEKS + "/*/deks/*/versions/*", (self, request) -> self.dek(request, request::version));
     }
 
     private JsonNode keks(Request request) {
@@ -84,7 +85,7 @@ final class KeyRoutes {
 
     private JsonNode versions(Request request) {
         return store.read(keys ->
-                request.page(versions(keys, dekId(keys, request, 0), request).map(IntNode::valueOf)));
+                request.page(versions(keys, dekId(keys, request), request).map(IntNode::valueOf)));
     }
 
     private static Stream<Integer> versions(Keys keys, KeyId dek, Request request) {
@@ -92,9 +93,10 @@ final class KeyRoutes {
                 .map(KeyId::version);
     }
 
-    private JsonNode dek(Request request, int version) {
+    private JsonNode dek(Request request, IntSupplier requestedVersion) {
         return store.read(keys -> {
-            KeyId id = dekId(keys, request, version);
+            KeyId id = dekId(keys, request);
+            int version = requestedVersion.getAsInt();
             int number = version == RegistryState.LATEST
                     ? versions(keys, id, request).reduce(1, Math::max)
                     : version;
@@ -102,12 +104,13 @@ final class KeyRoutes {
         });
     }
 
-    private static KeyId dekId(Keys keys, Request request, int version) {
+    /** Returns the path's first DEK, after checking that the caller may read it. */
+    private static KeyId dekId(Keys keys, Request request) {
         return new KeyId(
                 request.variables().getFirst(),
                 subject(keys, request, request.variables().get(1), Operation.DESCRIBE),
                 algorithm(request.call().parameter("algorithm").orElse(KeyId.DEFAULT_ALGORITHM)),
-                version);
+                1);
     }
 
     private static String subject(Keys keys, Request request, String name, Operation operation) {

@@ -21,6 +21,7 @@ import io.millrace.schemas.registry.SchemaSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -41,12 +42,18 @@ record Request(HttpCall call, List<String> variables, byte[] bytes, Permissions 
         return variables.getFirst();
     }
 
-    /** Returns the subject that the path's stands for, after checking that the caller may use both. */
-    String subject(RegistryState state, Operation operation) {
-        String subject =
-                operation == Operation.DESCRIBE ? state.locate(subject(operation)) : state.target(subject(operation));
-        permissions.require(operation, subject);
-        return subject;
+    /**
+     * Checks at once that the caller may use the path's subject.
+     *
+     * @return finds the subject that it stands for, and checks that one too
+     */
+    Function<RegistryState, String> resolver(Operation operation) {
+        String given = subject(operation);
+        return state -> {
+            String subject = operation == Operation.DESCRIBE ? state.locate(given) : state.target(given);
+            permissions.require(operation, subject);
+            return subject;
+        };
     }
 
     /** Returns the path's version number, or {@link RegistryState#LATEST}. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -68,21 +69,23 @@ final class SubjectRoutes {
     }
 
     private JsonNode versions(Request request) {
-        List<SubjectVersion> versions = store.read(
-                state -> state.requireVersions(request.subject(state, Operation.DESCRIBE), request.selects(true)));
+        Function<RegistryState, String> subject = request.resolver(Operation.DESCRIBE);
+        List<SubjectVersion> versions =
+                store.read(state -> state.requireVersions(subject.apply(state), request.selects(true)));
         return request.page(versions.stream()
                 .filter(version -> request.selects(version.deleted()))
                 .map(version -> IntNode.valueOf(version.version())));
     }
 
     private JsonNode withVersion(Request request, BiFunction<RegistryState, SubjectVersion, JsonNode> view) {
+        Function<RegistryState, String> subject = request.resolver(Operation.DESCRIBE);
         int number = request.version();
-        return store.read(state -> view.apply(
-                state,
-                state.requireVersion(request.subject(state, Operation.DESCRIBE), number, request.flag("deleted"))));
+        return store.read(state ->
+                view.apply(state, state.requireVersion(subject.apply(state), number, request.flag("deleted"))));
     }
 
     private JsonNode latestWithMetadata(Request request) {
+        Function<RegistryState, String> subject = request.resolver(Operation.DESCRIBE);
         List<String> keys = request.call().query().getOrDefault("key", List.of());
         List<String> values = request.call().query().getOrDefault("value", List.of());
         if (keys.size() != values.size()) {
@@ -91,11 +94,8 @@ final class SubjectRoutes {
         Predicate<Contract> hasAll = contract -> contract.metadata() != null
                 && IntStream.range(0, keys.size())
                         .allMatch(i -> contract.property(keys.get(i)).equals(Optional.of(values.get(i))));
-        return store.read(state ->
-                state
-                        .requireVersions(request.subject(state, Operation.DESCRIBE), request.flag("deleted"))
-                        .reversed()
-                        .stream()
+        return store.read(
+                state -> state.requireVersions(subject.apply(state), request.flag("deleted")).reversed().stream()
                         .filter(version -> hasAll.test(version.source().contract()))
                         .findFirst()
                         .map(version -> views.version(state, version, request))
@@ -104,7 +104,9 @@ final class SubjectRoutes {
 
     private static Registration resolved(
             RegistryState state, Registration registration, Request request, Operation operation) {
-        return registration.withSubject(request.subject(state, operation)).pinned(state);
+        return registration
+                .withSubject(request.resolver(operation).apply(state))
+                .pinned(state);
     }
 
     /** A check predicts a registration, so it does not look into other contexts. */
@@ -156,15 +158,17 @@ final class SubjectRoutes {
     }
 
     private JsonNode deleteSubject(Request request) {
-        List<Integer> deleted = store.write(state ->
-                Deletions.deleteSubject(state, request.subject(state, Operation.DELETE), request.flag("permanent")));
+        Function<RegistryState, String> subject = request.resolver(Operation.DELETE);
+        List<Integer> deleted =
+                store.write(state -> Deletions.deleteSubject(state, subject.apply(state), request.flag("permanent")));
         return Json.array().addAll(deleted.stream().map(IntNode::valueOf).toList());
     }
 
     private JsonNode deleteVersion(Request request) {
+        Function<RegistryState, String> subject = request.resolver(Operation.DELETE);
         int number = request.version();
-        return IntNode.valueOf(store.write(state -> Deletions.deleteVersion(
-                state, request.subject(state, Operation.DELETE), number, request.flag("permanent"))));
+        return IntNode.valueOf(store.write(
+                state -> Deletions.deleteVersion(state, subject.apply(state), number, request.flag("permanent"))));
     }
 
     private JsonNode checkSubject(Request request) {
