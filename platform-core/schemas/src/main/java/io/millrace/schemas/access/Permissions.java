@@ -6,6 +6,7 @@ import io.millrace.api.broker.Identity;
 import io.millrace.schemas.registry.ErrorCode;
 import io.millrace.schemas.registry.QualifiedSubject;
 import io.millrace.schemas.registry.RegistryException;
+import io.millrace.schemas.registry.RegistryState;
 import io.millrace.schemas.registry.SchemaSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * What one caller may do during one request. The subjects {@code T-key} and {@code T-value} follow the ACLs of topic
- * {@code T}. Any other subject follows those of a topic of its own name, which need not exist. The context does not matter. Not thread-safe.
+ * {@code T}. Any other subject follows those of a topic of its own name, which need not exist. The context does not
+ * matter. Not thread-safe.
  */
 public final class Permissions {
 
@@ -77,6 +79,22 @@ public final class Permissions {
     public void requireAdministration() {
         if (!allows(Wish.ofCluster(Operation.ALTER_CONFIGS.name()))) {
             throw forbidden(request + "; it requires the AlterConfigs permission on the cluster");
+        }
+    }
+
+    /**
+     * A new context repeats the ids of the others, which makes them ambiguous in other users' topics.
+     *
+     * @throws RegistryException if the subject's context is new, and the caller may not configure the cluster
+     */
+    public void requireContext(RegistryState state, String subject) {
+        String context = QualifiedSubject.parse(subject).context();
+        boolean exists = context.isEmpty()
+                || state.ownConfig(context).isPresent()
+                || state.subjects(context).findAny().isPresent();
+        if (!exists && !allows(Wish.ofCluster(Operation.ALTER_CONFIGS.name()))) {
+            throw forbidden("create the context " + context + "; ask a user with the AlterConfigs permission on the"
+                    + " cluster to send PUT /config/" + context);
         }
     }
 

@@ -140,8 +140,9 @@ final class SubjectRoutes {
     private JsonNode register(Request request) {
         Registration registration = request.registration(Operation.WRITE);
         SubjectVersion registered = store.write(state -> {
-            Decision<SubjectVersion> decision =
-                    registrar.register(state, resolved(state, registration, request, Operation.WRITE));
+            Registration resolved = resolved(state, registration, request, Operation.WRITE);
+            request.permissions().requireContext(state, resolved.subject());
+            Decision<SubjectVersion> decision = registrar.register(state, resolved);
             if (registration.id() > 0 && !decision.changes().isEmpty()) {
                 request.permissions().requireAdministration();
             }

@@ -191,9 +191,12 @@ class SchemaRegistryCompatIT {
                             node.send("reader", "POST", keks + "/pii/deks/orders-value", dek),
                             node.send("writer", "POST", keks, kek),
                             node.send("writer", "POST", "/schemas/import", "{}"),
+                            node.send("writer", "POST", "/subjects/:.us:orders-value/versions", order),
                             node.send("writer", "PUT", "/contexts/.eu/config", "{\"compatibility\": \"NONE\"}")))
                     .allSatisfy(response -> assertThat(response.body()).contains("\"error_code\":40301"));
+            node.succeed("PUT", "/config/:.us:", "{\"compatibility\": \"BACKWARD\"}");
             assertThat(List.of(
+                            node.send("writer", "POST", "/subjects/:.us:orders-value/versions", order),
                             node.send("writer", "POST", "/contexts/.eu/subjects/orders-value/versions", order),
                             node.send("writer", "POST", keks + "/pii/deks/:.eu:orders-value", dek),
                             node.send("reader", "GET", keks + "/pii", ""),
