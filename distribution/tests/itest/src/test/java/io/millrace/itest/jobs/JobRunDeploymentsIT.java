@@ -6,11 +6,14 @@ import static io.millrace.itest.jobs.CountingAppJob.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.itest.programs.AtLeastOnceApp;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.testing.Suite;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -105,6 +108,53 @@ class JobRunDeploymentsIT {
             job.produce(ClientSettings.of(first.bootstrap()), "fox 9 throw SHUTDOWN_APPLICATION");
             for (int instance : List.of(port, otherPort)) {
                 await(() -> job.events(instance), events -> events.contains("ERROR"));
+            }
+        }
+    }
+
+    @Test
+    void variablesAndStallsReachEveryNodeAndVariablesOutliveARestart() throws Exception {
+        Path jar = PluginFile.of(AtLeastOnceApp.class).writeTo(directory.resolve("vars.jar"));
+        Path repaired = directory.resolve("repaired");
+        CountingAppJob input = new CountingAppJob(directory, "vars");
+        try (Millrace node = startNode("first", port)) {
+            input.produce(ClientSettings.of(node.bootstrap()), "key 1 COLOUR");
+            Millrace.command(
+                    TIMEOUT,
+                    "job",
+                    "run",
+                    "--url",
+                    node.url(),
+                    jar.toString(),
+                    "stall.timeout.ms=3000",
+                    "--env",
+                    "TOPIC=vars",
+                    "--env",
+                    "COLOUR=red",
+                    "--env",
+                    "REPAIRED=" + repaired);
+            assertThat(CommittedValues.await(node.bootstrap(), "vars-out", 1)).containsExactly("red");
+        }
+        try (Millrace first = startNode("first", port);
+                Millrace second = startNode("second", port, "--join", first.bootstrap())) {
+            // Without its variables, main() fails before it has an application id.
+            await(
+                    () -> second.get("/jobs/vars").path("nodes"),
+                    nodes -> nodes.size() == 2
+                            && nodes.valueStream()
+                                    .allMatch(
+                                            node -> node.path("state").asText().matches("RUNNING|ELSEWHERE")));
+            input.produce(ClientSettings.of(first.bootstrap()), "key 1 block");
+
+            // One node has the only partition.
+            for (Millrace node : List.of(first, second)) {
+                await(
+                        () -> node.get("/status").path("health").toString(),
+                        health -> health.contains("a step is stuck"));
+            }
+            Files.createFile(repaired);
+            for (Millrace node : List.of(first, second)) {
+                await(() -> node.get("/status").path("health").toString(), health -> !health.contains("no progress"));
             }
         }
     }
