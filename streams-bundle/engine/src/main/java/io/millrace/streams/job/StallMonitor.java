@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -41,7 +42,7 @@ final class StallMonitor implements AutoCloseable {
     private final Cluster cluster;
     private final IntSupplier nodeId;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** Only the monitor's thread uses it. */
+    /** Only the monitor's thread uses it. Weak, so that it never keeps a removed plugin in memory. */
     private Map<Run, StallDetector> detectors = Map.of();
 
     private StallMonitor(Jobs jobs, Cluster cluster, IntSupplier nodeId) {
@@ -76,7 +77,7 @@ final class StallMonitor implements AutoCloseable {
     }
 
     private void sampleAll() {
-        Map<Run, StallDetector> current = new HashMap<>();
+        Map<Run, StallDetector> current = new WeakHashMap<>();
         Map<String, String> stalls = new TreeMap<>();
         Map<String, String> elsewhere = ofOtherNodes();
         for (Job job : jobs.list()) {
