@@ -35,6 +35,7 @@ class MentionedCommandsTest {
     private static final Pattern QUOTED_COMMAND = Pattern.compile("'(millrace [^'\\n]*)'");
     /** Options of Kafka's tools and users' programs, which the docs also mention, and of the demo, which parses its own. */
     private static final Set<String> FOREIGN = Set.of(
+            "--add-opens",
             "--entity-type",
             "--expire",
             "--throttle",
