@@ -109,8 +109,10 @@ final class LocalRegistry implements AutoCloseable {
             }
             SchemaSource source = new SchemaSource(SchemaSource.type(type), schema, List.of());
             SubjectVersion registered = store.write(state -> {
-                permissions.require(Operation.WRITE, state.target(subject));
-                return new Registrar(parser).register(state, Registration.of(state.target(subject), source));
+                String target = state.locateForWriter(subject);
+                permissions.require(Operation.WRITE, target);
+                permissions.requireContext(state, target);
+                return new Registrar(parser).register(state, Registration.of(target, source));
             });
             return store.peek(state -> parse(state, registered));
         });

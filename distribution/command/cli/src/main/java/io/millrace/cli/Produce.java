@@ -191,7 +191,7 @@ final class Produce implements Callable<Integer> {
                     : target.node()
                             .sendJson(
                                     "POST",
-                                    versions,
+                                    versions + "?anyContext=true",
                                     SchemaFile.of(Path.of(schema)).request());
             converters.useSchema(part, ((Map<?, ?>) found).get("id"));
         }

@@ -15,8 +15,8 @@ public record LocalSchemaClient(RegistryStore store, SchemaParser parser) implem
 
     @Override
     public Registered register(Registration registration) {
-        return registered(store.write(state ->
-                new Registrar(parser).register(state, registration.withSubject(state.target(registration.subject())))));
+        return registered(store.write(state -> new Registrar(parser)
+                .register(state, registration.withSubject(state.locateForWriter(registration.subject())))));
     }
 
     @Override

@@ -201,15 +201,37 @@ public final class RegistryState {
 
     /** Like {@link #target}, for a read. An unqualified subject is also found if exactly one other context has it. */
     public String locate(String subject) {
+        List<String> found = candidates(subject);
+        return found.size() == 1 ? found.getFirst() : subject;
+    }
+
+    /**
+     * Like {@link #locate}, for a writer of records. A new subject in the default context would hide the topic's own,
+     * and with it the rules.
+     *
+     * @throws RegistryException if several other contexts have the subject
+     */
+    public String locateForWriter(String subject) {
+        List<String> found = candidates(subject);
+        if (found.size() > 1) {
+            throw new RegistryException(
+                    ErrorCode.NOT_PERMITTED,
+                    "the subject " + subject + " may be any of " + String.join(", ", found)
+                            + "; choose one as its alias with PUT /config/" + subject);
+        }
+        return found.isEmpty() ? subject : found.getFirst();
+    }
+
+    private List<String> candidates(String subject) {
         String target = target(subject);
         if (subjects.containsKey(target) || QualifiedSubject.isQualified(subject) || !target.equals(subject)) {
-            return target;
+            return List.of(target);
         }
-        List<String> found = highestIds.keySet().stream()
+        return highestIds.keySet().stream()
                 .map(context -> context + subject)
                 .filter(subjects::containsKey)
+                .sorted()
                 .toList();
-        return found.size() == 1 ? found.getFirst() : subject;
     }
 
     /** Returns the subject's versions, oldest first; empty if there are none. */

@@ -109,6 +109,12 @@ final class SubjectRoutes {
                 .pinned(state);
     }
 
+    private static Registration located(RegistryState state, Registration registration, Request request) {
+        String subject = state.locateForWriter(request.subject(Operation.WRITE));
+        request.permissions().require(Operation.WRITE, subject);
+        return registration.withSubject(subject).pinned(state);
+    }
+
     /** A check predicts a registration, so it does not look into other contexts. */
     private static Registration asWritten(RegistryState state, Registration candidate, Request request) {
         String subject = state.target(candidate.subject());
@@ -140,7 +146,9 @@ final class SubjectRoutes {
     private JsonNode register(Request request) {
         Registration registration = request.registration(Operation.WRITE);
         SubjectVersion registered = store.write(state -> {
-            Registration resolved = resolved(state, registration, request, Operation.WRITE);
+            Registration resolved = request.flag("anyContext")
+                    ? located(state, registration, request)
+                    : resolved(state, registration, request, Operation.WRITE);
             request.permissions().requireContext(state, resolved.subject());
             Decision<SubjectVersion> decision = registrar.register(state, resolved);
             if (registration.id() > 0 && !decision.changes().isEmpty()) {

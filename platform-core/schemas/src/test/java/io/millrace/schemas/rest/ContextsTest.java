@@ -1,11 +1,16 @@
 package io.millrace.schemas.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.schema.SchemaId;
 import io.millrace.schemas.access.Permissions;
 import io.millrace.schemas.access.SchemaFinder;
+import io.millrace.schemas.connect.LocalSchemaClient;
+import io.millrace.schemas.registry.Registration;
 import io.millrace.schemas.registry.RegistryException;
+import io.millrace.schemas.registry.SchemaParser;
+import io.millrace.schemas.registry.SchemaSource;
 import io.millrace.schemas.store.RegistryStore;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -52,6 +57,25 @@ class ContextsTest extends RestFixture {
         assertThat(ok("GET /contexts/.eu/subjects?subjectPrefix=s")).isEqualTo("[':.eu:stock-value']");
         assertThat(ok("GET /contexts/./subjects")).isEqualTo("['prices-value']");
         assertThat(ok("GET /contexts/.eu/schemas/ids/1/subjects")).isEqualTo("[':.eu:stock-value']");
+    }
+
+    @Test
+    void aWriterOfRecordsDoesNotHideItsTopicsSubjectBehindANewOne() {
+        LocalSchemaClient converter = new LocalSchemaClient(store, new SchemaParser());
+        Registration wider =
+                Registration.of("a-value", new SchemaSource(SchemaSource.type("AVRO"), "\"double\"", List.of()));
+        register(":.eu:a-value", INT);
+
+        assertThat(ok("POST /subjects/a-value/versions?anyContext=true", LONG)).contains("'version':2");
+        assertThat(converter.register(wider).id()).isEqualTo(3);
+        assertThat(ok("GET /subjects")).isEqualTo("[':.eu:a-value']");
+
+        register(":.us:a-value", INT);
+        assertThat(error("POST /subjects/a-value/versions?anyContext=true", LONG))
+                .contains(":.eu:a-value, :.us:a-value", "alias");
+        assertThatThrownBy(() -> converter.register(wider)).hasMessageContaining("alias");
+        ok("PUT /config/a-value", "{'alias':':.us:a-value'}");
+        assertThat(converter.register(wider).id()).isEqualTo(2);
     }
 
     @Test

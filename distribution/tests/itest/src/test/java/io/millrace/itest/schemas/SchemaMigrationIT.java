@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -95,6 +96,28 @@ class SchemaMigrationIT {
         assertThat(run(node, "produce", "people", "--schema", "latest", "{\"ssn\": 1}")
                         .output())
                 .contains("the ENCRYPT rule hide");
+    }
+
+    @Test
+    void aSchemaThatAWriterSendsDoesNotBypassTheRulesInAContext() throws Exception {
+        String schema = record("ssn").replace('\'', '"');
+        node.send(
+                "POST",
+                "/subjects/:.hr:staff-value/versions",
+                json("{" + RULES + "}").put("schema", schema).toString());
+        registry.createValidatedTopic("staff", "TopicNameStrategy");
+        Path file = Files.writeString(directory.resolve("staff.avsc"), schema);
+        ObjectNode request = json("{'value':{'type':'AVRO','data':{'ssn':1}}}");
+        request.withObjectProperty("value").put("schema", schema);
+        String cluster = node.get("/v3/clusters").at("/data/0/cluster_id").asText();
+
+        assertThat(run(node, "produce", "staff", "--schema", file.toString(), "{\"ssn\": 1}")
+                        .output())
+                .contains("the ENCRYPT rule hide");
+        assertThatThrownBy(() ->
+                        node.send("POST", "/v3/clusters/" + cluster + "/topics/staff/records", request.toString()))
+                .hasMessageContaining("the ENCRYPT rule hide");
+        assertThat(node.get("/subjects?subjectPrefix=:*:staff").toString()).isEqualTo("[\":.hr:staff-value\"]");
     }
 
     @Test
