@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.api.text.TextFile;
 import io.millrace.cli.record.InputRecord;
 import io.millrace.cli.record.JsonRecords;
 import io.millrace.cli.record.KeySeparator;
@@ -246,7 +247,10 @@ final class Produce implements Callable<Integer> {
         }
         for (Path file : files) {
             if (input.format() == null) {
-                records.row(new InputRecord(file.toString(), null, Files.readAllBytes(file)));
+                // Only the type text takes the bytes as they are. The others parse them.
+                byte[] value =
+                        valueType == SerdeType.TEXT ? Files.readAllBytes(file) : bytes(TextFile.readUnicode(file));
+                records.row(new InputRecord(file.toString(), null, value));
                 continue;
             }
             try (InputStream content = Files.newInputStream(file)) {

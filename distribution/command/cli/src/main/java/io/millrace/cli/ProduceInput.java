@@ -174,12 +174,12 @@ final class ProduceInput {
                     sink.record(records.read("line " + next.number(), line));
                 }
             } else if (line.length > 0 || keepsEmpty) {
+                sink.line("line " + next.number(), line);
                 if (checksEncoding && !next.isUtf8()) {
                     checksEncoding = false;
                     warn("line " + next.number() + " is not UTF-8 and is written unchanged; convert text with"
                             + " --encoding NAME, or pass --encoding binary");
                 }
-                sink.line("line " + next.number(), line);
             } else {
                 skipped++;
             }

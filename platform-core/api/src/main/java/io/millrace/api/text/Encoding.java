@@ -35,10 +35,10 @@ final class Encoding {
         return null;
     }
 
-    /** Text without a mark starts with Latin characters, or has some, and most of its bytes 0x0a are line feeds. */
+    /** Text without a mark starts with Latin characters, or has some or CRLF, and most of its bytes 0x0a are line feeds. */
     private static boolean isPlausible(String text, String bytes) {
         return text.matches(LATIN + "{2}(?s:" + LATIN + ".*)?")
-                || text.matches("(?s)(?=.*\n)(?=.*[ -~])[^\\x00-\\x08\\x0e-\\x1f]*")
+                || text.matches("(?s)(?=.*\n)(?=.*([ -~]|\r\n))[^\\x00-\\x08\\x0e-\\x1f]*")
                         && lineFeeds(text) * 2 > lineFeeds(bytes);
     }
 

@@ -35,7 +35,7 @@ class LineReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{}", "\nid\n", "1\n2\n", "表,上\r\n名,2\r\n", "Имя;1\n", "Žofie\n"})
+    @ValueSource(strings = {"{}", "\nid\n", "1\n2\n", "表,上\r\n名,2\r\n", "日本語のテキスト\r\n二行目です\r\n", "Имя;1\n", "Žofie\n"})
     void shortOrNonLatinUtf16IsDetectedWithoutAMark(String text) throws IOException {
         assertThat(read(text.getBytes(UTF_16LE), Mode.TEXT))
                 .isEqualTo(text.lines().toList());

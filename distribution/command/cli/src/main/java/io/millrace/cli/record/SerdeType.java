@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.api.text.Line;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -50,6 +51,9 @@ public enum SerdeType {
      * @throws IllegalArgumentException if the text is not valid for this type
      */
     public byte[] serialize(byte[] text) {
+        if (this == CONVERTER && !new Line(1, "", text, "").isUtf8()) {
+            throw new IllegalArgumentException("the JSON is not UTF-8 text; name its encoding with --encoding");
+        }
         if (this == TEXT || this == CONVERTER) {
             return text;
         }

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,20 @@ class SchemaToolsIT {
                 .doesNotContain("note");
         assertThat(succeed(node, "schema", "delete", "orders-value")).contains("deleted orders-value");
         assertThat(succeed(node, "consume", "orders")).isEqualTo("plain\t{\"id\":2,\"note\":\"gift\"}\n");
+    }
+
+    @Test
+    void aRecordInAnotherEncodingIsReadOrRefused() throws Exception {
+        String schema = file("city.avsc", "\"string\"");
+        Path utf16 = Files.writeString(directory.resolve("utf16.json"), "\"Zürich\"\r\n", StandardCharsets.UTF_16);
+        Path latin1 = Files.writeString(directory.resolve("latin1.json"), "\"Zürich\"", StandardCharsets.ISO_8859_1);
+
+        succeed(node, "produce", "cities", "--schema", schema, "--file", utf16.toString());
+        assertThat(run(node, "produce", "cities", "--schema", schema, "--file", latin1.toString(), "--input", "lines")
+                        .output())
+                .contains("line 1: the JSON is not UTF-8")
+                .doesNotContain("unchanged");
+        assertThat(succeed(node, "consume", "cities")).isEqualTo("\"Zürich\"\n");
     }
 
     @Test
