@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.api.http.HttpError;
+import io.millrace.api.schema.WireFormat;
 import io.millrace.caller.CallerSchemas;
 import io.millrace.caller.Json;
 import java.nio.ByteBuffer;
@@ -68,7 +69,7 @@ final class QueueRecords implements QueueReceiver.Sink {
                 Utils.toNullableArray(record.key()),
                 Utils.toNullableArray(record.value()));
         Stream.of(record.headers()).forEach(data.headers()::add);
-        put(entry, "key", data.key(), format == Format.BINARY ? () -> format.read(data, true, schemas) : null);
+        put(entry, "key", data.key(), hasKeyInFormat(data) ? () -> format.read(data, true, schemas) : null);
         put(entry, "value", data.value(), format == null ? null : () -> format.read(data, false, schemas));
         ArrayNode headers = entry.putArray("headers");
         for (Header header : record.headers()) {
@@ -81,6 +82,13 @@ final class QueueRecords implements QueueReceiver.Sink {
         bytes += text.length();
         json.addRawValue(new RawValue(text));
         return true;
+    }
+
+    /** Many topics have values with a schema and keys of plain text. */
+    private boolean hasKeyInFormat(ConsumerRecord<byte[], byte[]> data) {
+        boolean hasSchema = data.headers().lastHeader(WireFormat.header(true)) != null
+                || (data.key() != null && WireFormat.schemaId(data.key()).isPresent());
+        return format == Format.BINARY || (hasSchema && format != null && format.schemaType() != null);
     }
 
     /** @param decoder null for text */

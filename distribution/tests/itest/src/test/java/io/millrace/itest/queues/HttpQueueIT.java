@@ -118,6 +118,17 @@ class HttpQueueIT {
             assertThat(Files.readAllLines(seen)).containsExactlyInAnyOrder("0/1", "65/1", "1/1", "1/2");
             assertThat(result.output()).contains("rejected: exit code 65", "released: exit code 1");
             assertThat(at(first).receive(1, 0)).isEmpty();
+
+            String cluster = first.get("/v3/clusters").at("/data/0/cluster_id").asText();
+            String avro = "{\"type\": \"AVRO\", \"schema\": \"\\\"int\\\"\", \"data\": 7}";
+            first.send(
+                    "POST",
+                    "/v3/clusters/" + cluster + "/topics/jobs/records",
+                    "{\"key\": " + avro + ", \"value\": " + avro + "}");
+            assertThat(at(second)
+                            .post("receive", "{\"topic\": \"jobs\", \"format\": \"avro\", \"wait_ms\": 60000}")
+                            .body())
+                    .contains("\"key\":7,\"value\":7");
         }
     }
 
