@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 final class JobSecrets {
 
     /** Variables are named more freely than settings, and are the usual place for secrets. */
-    private static final Pattern SECRET_VARIABLE = Pattern.compile("(?i)passw|secret|credential|jaas|user_?info"
-            + "|(?:^|[._-])(?:pass|token|auth|key|dsn)$|(?:token|key)_?(?:value|base64|pem)$");
+    private static final Pattern SECRET_VARIABLE =
+            Pattern.compile("(?i)passw|secret|credential|authorization|jaas|user_?info"
+                    + "|(?:^|[._-])(?:pass|token|auth|key|dsn)$|(?:token|key)_?(?:value|base64|pem)$");
 
     /** A member of a JSON value, as in {@code SPRING_APPLICATION_JSON}. */
     private static final Pattern JSON_MEMBER = Pattern.compile("\"([\\w.-]{1,200})\"\\s{0,9}:\\s{0,9}\"([^\"]*+)\"");

@@ -54,6 +54,7 @@ class JobSecretsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         SPRING_DATASOURCE_PASSWORD | s3cret-1                       | [hidden]
+        AUTHORIZATION              | Bearer abc.def                 | [hidden]
         DB_PASS                    | s3cret-1                       | [hidden]
         STRIPE_KEY                 | s3cret-1                       | [hidden]
         SECRET_KEY_BASE            | s3cret-1                       | [hidden]
