@@ -157,7 +157,10 @@ public final class ProgramJars {
         return urls.toArray(URL[]::new);
     }
 
-    /** Returns the manifest's main class, or else the only class that has a {@code main} and uses Kafka Streams. */
+    /**
+     * Returns the manifest's main class, or else the only class that has a {@code main} and uses Kafka Streams. Among
+     * several jars, only the manifest beside such a class counts, because libraries name main classes too.
+     */
     String mainClass() throws PluginException, IOException {
         if (declaredMain != null && !declaredMain.equals(QUARKUS_FAST_JAR)) {
             return declaredMain.strip();
@@ -165,15 +168,16 @@ public final class ProgramJars {
         Set<String> candidates = new TreeSet<>();
         for (Path file : jars) {
             try (JarFile jar = new JarFile(file.toFile(), false)) {
-                if (jar.getManifest() != null
-                        && QUARKUS_FAST_JAR.equals(
-                                jar.getManifest().getMainAttributes().getValue("Main-Class"))) {
+                Optional<String> declared = Optional.ofNullable(jar.getManifest())
+                        .map(manifest -> manifest.getMainAttributes().getValue(Attributes.Name.MAIN_CLASS))
+                        .map(String::strip);
+                if (declared.equals(Optional.of(QUARKUS_FAST_JAR))) {
                     throw new PluginException("this is only Quarkus' launcher; run the whole directory quarkus-app");
                 }
                 for (JarEntry entry : Collections.list(jar.entries())) {
                     if (isStreamsMain(jar, entry)) {
-                        candidates.add(
-                                entry.getName().replaceFirst("\\.class$", "").replace('/', '.'));
+                        candidates.add(declared.orElse(
+                                entry.getName().replaceFirst("\\.class$", "").replace('/', '.')));
                     }
                 }
             }
