@@ -15,6 +15,7 @@ final class Job {
     private final String assignedAs;
     private final Function<Throwable, Recovery> recovery;
     private volatile Run run;
+    private volatile Run stopping;
     private volatile Plugin plugin;
     /** Why it makes no progress, on this node or another; else null. */
     private volatile String stall;
@@ -59,6 +60,7 @@ final class Job {
         idle = new Run.Status(state, detail);
         stall = null;
         run = null;
+        stopping = null;
         plugin = null;
     }
 
@@ -87,6 +89,16 @@ final class Job {
     /** Null if it does not run. */
     Plugin plugin() {
         return plugin;
+    }
+
+    /** Blocks until its run has ended. */
+    void stop() throws InterruptedException {
+        stopping = run;
+        stopping.stop();
+    }
+
+    boolean isStopping(Run candidate) {
+        return candidate == stopping;
     }
 
     void setStall(String description) {

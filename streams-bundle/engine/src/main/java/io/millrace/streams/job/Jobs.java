@@ -217,7 +217,7 @@ final class Jobs implements PluginHost, HealthCheck {
         Run run = job.run();
         if (run != null) {
             try {
-                run.stop();
+                job.stop();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -117,6 +117,11 @@ final class MainRun extends Run {
         return child;
     }
 
+    /** Whether {@code main} runs, but no application of it. */
+    boolean isLaunching() {
+        return status.state() == JobState.STARTING && runs().isEmpty();
+    }
+
     private List<Run> runs() {
         return children.values().stream()
                 .map(child -> child.run)

@@ -15,7 +15,19 @@ final class StallDetector {
     /** A job that repeats the same work looks idle or healthy for a moment in each round. */
     private static final long SETTLE_MILLIS = 10_000;
 
+    enum Phase {
+        /** Its {@code main} method has not started an application yet. */
+        LAUNCHING,
+        RUNNING,
+        STOPPING,
+        OTHER
+    }
+
     sealed interface Stall {
+
+        record NotStarted() implements Stall {}
+
+        record NotStopped() implements Stall {}
 
         /** A thread has neither committed nor looked for input. */
         record Stuck(ThreadProgress thread) implements Stall {}
@@ -48,6 +60,9 @@ final class StallDetector {
     private long runningMillis;
 
     private boolean keepsFailing;
+    private Phase phase = Phase.OTHER;
+    private long phaseMillis;
+    private boolean isStalled;
 
     /** @param failures the job's count of failures so far */
     StallDetector(long timeoutMillis, long failures) {
@@ -57,7 +72,23 @@ final class StallDetector {
     }
 
     /** @param elapsedMillis since the previous sample */
-    Optional<Stall> observe(long elapsedMillis, boolean isRunning, long failureCount, List<ThreadProgress> threads) {
+    Optional<Stall> observe(long elapsedMillis, Phase now, long failureCount, List<ThreadProgress> threads) {
+        phaseMillis = (now == phase ? phaseMillis : 0) + elapsedMillis;
+        phase = now;
+        boolean isOverdue = phaseMillis >= timeoutMillis;
+        Optional<Stall> stall = observeWork(elapsedMillis, now == Phase.RUNNING, failureCount, threads);
+        // Its threads no longer report while they are being stopped, which is no recovery.
+        if (now == Phase.STOPPING && (isStalled || isOverdue)) {
+            stall = Optional.of(new Stall.NotStopped());
+        } else if (now == Phase.LAUNCHING && isOverdue && stall.isEmpty()) {
+            stall = Optional.of(new Stall.NotStarted());
+        }
+        isStalled = stall.isPresent();
+        return stall;
+    }
+
+    private Optional<Stall> observeWork(
+            long elapsedMillis, boolean isRunning, long failureCount, List<ThreadProgress> threads) {
         waits.values().forEach(wait -> wait.absentMillis += elapsedMillis);
         Optional<Stall> stuck = Optional.empty();
         boolean isProgressing = true;

@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.job.ThreadProgress;
+import io.millrace.streams.job.StallDetector.Phase;
 import io.millrace.streams.job.StallDetector.Stall;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
@@ -84,14 +85,14 @@ final class StallMonitor implements AutoCloseable {
             String name = job.spec().name();
             Run run = job.run();
             JobState state = run == null ? JobState.STOPPED : run.status().state();
-            if (WATCHED.contains(state)) {
+            if (run != null && (WATCHED.contains(state) || job.isStopping(run))) {
                 long failures = job.counters().failures();
                 StallDetector detector = detectors.containsKey(run)
                         ? detectors.get(run)
                         : new StallDetector(timeoutMillis(job.spec()), failures);
                 current.put(run, detector);
                 // Not the measured time, so that a pause of the whole process does not count.
-                detector.observe(INTERVAL_MILLIS, state == JobState.RUNNING, failures, run.threads())
+                detector.observe(INTERVAL_MILLIS, phase(job, run, state), failures, run.threads())
                         .ifPresent(stall -> stalls.put(name, job.secrets().mask(describe(stall, job))));
             }
             if (stalls.containsKey(name) && !job.isStalled()) {
@@ -105,9 +106,23 @@ final class StallMonitor implements AutoCloseable {
         }
     }
 
+    private static Phase phase(Job job, Run run, JobState state) {
+        if (job.isStopping(run)) {
+            return Phase.STOPPING;
+        }
+        if (run instanceof MainRun main && main.isLaunching()) {
+            return Phase.LAUNCHING;
+        }
+        return state == JobState.RUNNING ? Phase.RUNNING : Phase.OTHER;
+    }
+
     private static String describe(Stall stall, Job job) {
         return "no progress for more than " + timeoutMillis(job.spec()) / 1000 + " s: "
                 + switch (stall) {
+                    case Stall.NotStarted() ->
+                        "main() has not started KafkaStreams; see the log for what it waits for, or raise " + TIMEOUT;
+                    case Stall.NotStopped() ->
+                        "it is being stopped and has not ended; fix what its running step waits for";
                     case Stall.Stuck(ThreadProgress thread) ->
                         "a step is stuck" + place(thread.stack().get()) + "; fix what it waits for and restart the"
                                 + " job, or raise " + TIMEOUT + " if the step needs that long";
@@ -143,7 +158,7 @@ final class StallMonitor implements AutoCloseable {
                 + (frame.getLineNumber() > 0 ? ":" + frame.getLineNumber() : "");
     }
 
-    /** A description changes with every sample, so it is stored only when a job's stall begins or ends. */
+    /** A description may change with every sample, so it is stored only when a job's stall begins or ends. */
     private void publish(Map<String, String> stalls) {
         int node = nodeId.getAsInt();
         if (node >= 0 && !published(node).keySet().equals(stalls.keySet())) {

@@ -3,6 +3,7 @@ package io.millrace.streams.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.job.ThreadProgress;
+import io.millrace.streams.job.StallDetector.Phase;
 import io.millrace.streams.job.StallDetector.Stall;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -50,13 +51,17 @@ class StallDetectorTest {
                         commitInterval * 1000L,
                         List::of);
                 ThreadProgress other = new ThreadProgress(Map.of("a-1", (long) verdicts.size()), true, 0, 0, List::of);
-                verdicts.add(detector.observe(1000, true, failures, List.of(first, other)));
+                verdicts.add(detector.observe(1000, Phase.RUNNING, failures, List.of(first, other)));
             }
         }
 
         void restore(int seconds) {
+            pass(seconds, Phase.OTHER);
+        }
+
+        void pass(int seconds, Phase phase) {
             for (int second = 0; second < seconds; second++) {
-                verdicts.add(detector.observe(1000, false, failures, List.of()));
+                verdicts.add(detector.observe(1000, phase, failures, List.of()));
             }
         }
 
@@ -88,7 +93,7 @@ class StallDetectorTest {
                         for (int second = 1; second < 3 * limit(); second++) {
                             ThreadProgress thread =
                                     new ThreadProgress(Map.of("a-0", ++offset), true, second * 1000L, 0, List::of);
-                            verdicts.add(detector.observe(1000, true, failures, List.of(thread)));
+                            verdicts.add(detector.observe(1000, Phase.RUNNING, failures, List.of(thread)));
                         }
                     }
                 }
@@ -152,5 +157,29 @@ class StallDetectorTest {
             job.restore(job.random.nextInt(1, 9));
             job.run(job.random.nextInt(9), job.random.nextBoolean(), false);
         });
+    }
+
+    @Test
+    void startingAndStoppingAreReportedAfterTheTimeout() {
+        Map.of(Phase.LAUNCHING, new Stall.NotStarted(), Phase.STOPPING, new Stall.NotStopped())
+                .forEach((phase, stall) -> {
+                    SimulatedJob job = new SimulatedJob(Seed.get());
+                    job.pass(job.timeout - 1, phase);
+                    assertThat(job.verdicts).allMatch(Optional::isEmpty);
+                    job.pass(1, phase);
+                    assertThat(job.verdicts.getLast()).contains(stall);
+                    job.commit();
+                    assertThat(job.verdicts.getLast()).isEmpty();
+                });
+    }
+
+    @Test
+    void stoppingAStuckJobDoesNotEndItsFinding() {
+        SimulatedJob job = new SimulatedJob(Seed.get());
+        job.run(job.limit() + 1, true, true);
+        job.verdicts.clear();
+        job.pass(3, Phase.STOPPING);
+
+        assertThat(job.verdicts).containsOnly(Optional.of(new Stall.NotStopped()));
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.programs.AtLeastOnceApp;
+import io.millrace.itest.programs.CountingApp;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
@@ -20,6 +21,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.jar.JarFile;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -114,7 +117,12 @@ class JobRunDeploymentsIT {
 
     @Test
     void variablesAndStallsReachEveryNodeAndVariablesOutliveARestart() throws Exception {
-        Path jar = PluginFile.of(AtLeastOnceApp.class).writeTo(directory.resolve("vars.jar"));
+        // Only the manifest of the program's own jar can choose among the main classes.
+        Path jars = Files.createDirectory(directory.resolve("vars"));
+        PluginFile.of(AtLeastOnceApp.class, CountingApp.class)
+                .text(JarFile.MANIFEST_NAME, "Main-Class: " + AtLeastOnceApp.class.getName() + "\n")
+                .writeTo(jars.resolve("program.jar"));
+        PluginFile.of().text(JarFile.MANIFEST_NAME, "Main-Class: a.Tool\n").writeTo(jars.resolve("library.jar"));
         Path repaired = directory.resolve("repaired");
         CountingAppJob input = new CountingAppJob(directory, "vars");
         try (Millrace node = startNode("first", port)) {
@@ -125,7 +133,7 @@ class JobRunDeploymentsIT {
                     "run",
                     "--url",
                     node.url(),
-                    jar.toString(),
+                    jars.toString(),
                     "stall.timeout.ms=3000",
                     "--env",
                     "TOPIC=vars",
@@ -152,7 +160,17 @@ class JobRunDeploymentsIT {
                         () -> node.get("/status").path("health").toString(),
                         health -> health.contains("a step is stuck"));
             }
+            // The request waits for the step if the first node has the partition.
+            FutureTask<JsonNode> restart = new FutureTask<>(() -> first.send("POST", "/jobs/vars/restart", null));
+            Thread.startVirtualThread(restart);
+            await(
+                    () -> List.of(
+                                    first.get("/status").path("health"),
+                                    second.get("/status").path("health"))
+                            .toString(),
+                    health -> health.contains("it is being stopped"));
             Files.createFile(repaired);
+            restart.get();
             for (Millrace node : List.of(first, second)) {
                 await(() -> node.get("/status").path("health").toString(), health -> !health.contains("no progress"));
             }
