@@ -129,6 +129,13 @@ public final class Sql implements AutoCloseable {
         return e.getSQLState() == null || e.getSQLState().matches("(08|40|53|57|58|70).*|25006") || isLockTimeout(e);
     }
 
+    /** Whether PostgreSQL was asked to describe an object that another transaction has just dropped. */
+    public static boolean isConcurrentDrop(Throwable e) {
+        return e instanceof SQLException failure
+                && "XX000".equals(failure.getSQLState())
+                && reason(e).matches("(cache lookup failed|could not open relation with OID) .*");
+    }
+
     public static boolean isLockTimeout(SQLException e) {
         return "55P03".equals(e.getSQLState()) || e.getErrorCode() == MYSQL_LOCK_WAIT_TIMEOUT;
     }

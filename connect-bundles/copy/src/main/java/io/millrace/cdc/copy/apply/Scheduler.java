@@ -307,7 +307,7 @@ final class Scheduler implements AutoCloseable {
         }
         table.distrustsRanges |= !(cause instanceof SQLException e && Sql.isTransient(e));
         table.groupLimit = Math.max(1, groupLimit);
-        table.fail(Sql.reason(cause));
+        table.failSnapshot(cause);
     }
 
     private void remove(TableCopy table) {

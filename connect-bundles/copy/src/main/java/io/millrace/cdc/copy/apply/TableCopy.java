@@ -89,6 +89,7 @@ final class TableCopy {
 
     private volatile long progressNanos;
     private int postponed;
+    private int catalogRaces;
     private long retryMs;
     private long retryAtNanos;
 
@@ -323,6 +324,15 @@ final class TableCopy {
     void fail(String reason) {
         requestSnapshot("the target refused a change");
         retryLater(reason);
+    }
+
+    /** Like {@link #fail}, but a read of the catalog that raced with DDL is repeated at once, a few times. */
+    void failSnapshot(Throwable cause) {
+        if (Sql.isConcurrentDrop(cause) && ++catalogRaces < MAX_POSTPONED) {
+            requestSnapshot("the catalog changed while it was read");
+        } else {
+            fail(Sql.reason(cause));
+        }
     }
 
     private void retryLater(String reason) {

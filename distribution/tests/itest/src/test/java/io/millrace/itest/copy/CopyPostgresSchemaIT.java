@@ -67,6 +67,33 @@ class CopyPostgresSchemaIT extends CopyFixture {
         assertThat(target.rows("TABLE best")).containsExactly("10|5005", "11|7");
     }
 
+    @Test
+    @Tag(Suite.E2E)
+    void aSnapshotThatRacesWithDdlIsRepeatedWithoutAFailure() throws Exception {
+        source.run("CREATE TABLE raced (id int PRIMARY KEY); INSERT INTO raced VALUES (1)");
+        // The sequence outlasts the rollback, so only the first attempt gets the error of a race.
+        target.run("""
+            CREATE SEQUENCE attempts;
+            CREATE FUNCTION race() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+              IF nextval('public.attempts') = 1 THEN
+                RAISE 'cache lookup failed for attribute 1 of relation 1' USING ERRCODE = 'XX000';
+              END IF;
+              RETURN NEW;
+            END $$;
+            CREATE TABLE raced (id int PRIMARY KEY);
+            CREATE TRIGGER race BEFORE INSERT ON raced FOR EACH ROW EXECUTE FUNCTION race();
+            ALTER TABLE raced ENABLE ALWAYS TRIGGER race
+            """);
+        create();
+        awaitState("streaming");
+
+        assertThat(run("verify").at("/tables/0/equal").asBoolean())
+                .as("%s", status())
+                .isTrue();
+        assertThat(target.rows("SELECT last_value FROM attempts")).containsExactly("2");
+        assertThat(node.output()).doesNotContain("will retry: cache lookup failed");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"false", "true"})
     void aPreparedTargetIsLoadedAsItIs(String replace) throws Exception {
