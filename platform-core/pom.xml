@@ -12,6 +12,7 @@
     <module>kafka-api</module>
     <module>table</module>
     <module>admin</module>
+    <module>backup</module>
     <module>kernel</module>
     <module>remote</module>
     <module>schemas</module>

@@ -153,6 +153,7 @@
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-launcher</artifactId><version>${project.version}</version></artifactItem>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></artifactItem>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-admin</artifactId><version>${project.version}</version></artifactItem>
+                <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-backup</artifactId><version>${project.version}</version></artifactItem>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId><version>${project.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><version>${felix.framework.version}</version></artifactItem>
                 <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></artifactItem>

@@ -7,6 +7,7 @@
   <name>Millrace kernel: plugins, HTTP, health</name>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-backup</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

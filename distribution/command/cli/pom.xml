@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-launcher</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-admin</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-backup</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <!-- Only its streaming parser is used, which depends only on jackson-core. -->

@@ -1,0 +1,2 @@
+/** Writes, reads and expires the generations of a backup. */
+package io.millrace.backup;
