@@ -161,12 +161,20 @@ public final class Herder implements AutoCloseable {
 
     /** @return whether it is new */
     public boolean put(String name, Map<String, String> config, TargetState initial, boolean mayExist) throws InterruptedException {
+        return store(name, checked(name, config), initial, mayExist);
+    }
+
+    private Map<String, String> checked(String name, Map<String, String> config) throws InterruptedException {
         Map<String, String> named = new LinkedHashMap<>(config);
         String other = named.putIfAbsent(ConnectorConfig.NAME, name);
         if (other != null && !other.equals(name)) {
             throw new HttpError(400, "Connector name configuration (" + other + ") doesn't match connector name in the URL (" + name + ")");
         }
         check(named);
+        return named;
+    }
+
+    private boolean store(String name, Map<String, String> named, TargetState initial, boolean mayExist) throws InterruptedException {
         changes.lockInterruptibly();
         try {
             while (leaving.contains(name)) {
@@ -237,7 +245,8 @@ public final class Herder implements AutoCloseable {
 
     /** Merges; a null value removes the key. */
     public void patch(String name, Map<String, String> patch) throws InterruptedException {
-        Map<String, String> merged = new LinkedHashMap<>(connector(name).config());
+        Map<String, String> before = connector(name).config();
+        Map<String, String> merged = new LinkedHashMap<>(before);
         patch.forEach((key, value) -> {
             if (value == null) {
                 merged.remove(key);
@@ -245,7 +254,18 @@ public final class Herder implements AutoCloseable {
                 merged.put(key, value);
             }
         });
-        put(name, merged, TargetState.STARTED, true);
+        Map<String, String> named = checked(name, merged);
+        changes.lockInterruptibly();
+        try {
+            // The connector may have been changed or deleted during the validation.
+            if (connector(name).config().equals(before)) {
+                store(name, named, TargetState.STARTED, true);
+                return;
+            }
+        } finally {
+            changes.unlock();
+        }
+        patch(name, patch);
     }
 
     /** For good: its class is told, once, and may clear away what it made outside. */
