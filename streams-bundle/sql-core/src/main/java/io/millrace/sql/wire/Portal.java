@@ -20,7 +20,9 @@ final class Portal implements AutoCloseable {
 
     final String text;
     /** The columns that the client was told; null if there are no rows, or if it has not been told. */
-    final List<Column> columns;
+    List<Column> columns;
+    /** Whether the statement may return other columns than at Parse, as long as the client has not been told. */
+    boolean adaptable;
 
     final IntPredicate binary;
     final Cancellation cancellation;

@@ -37,6 +37,12 @@ final class QueryProtocol implements AutoCloseable {
     /** After an error in the extended protocol, messages are discarded up to the next Sync. */
     private boolean skipping;
 
+    /**
+     * The portal whose Describe is not answered yet. PostgreSQL locks the relations from Parse to Sync, so an unnamed
+     * statement never fails because their columns change. Here the description waits for a directly following Execute.
+     */
+    private Portal undescribed;
+
     private String currentText = "";
     private volatile Portal running;
     private volatile boolean clientGone;
@@ -80,6 +86,9 @@ final class QueryProtocol implements AutoCloseable {
         try {
             currentText = "";
             message.charset = out.charset;
+            if (message.type != 'E') {
+                sendDescription();
+            }
             if (message.refusal != null) {
                 throw message.refusal;
             }
@@ -102,6 +111,7 @@ final class QueryProtocol implements AutoCloseable {
                 throw session.activity().termination();
             }
             session.fail();
+            sendDescription();
             out.error("ERROR", Errors.forClient(e, currentText));
             skipping = !simple;
             if (skipping) {
@@ -189,7 +199,8 @@ final class QueryProtocol implements AutoCloseable {
 
     private void bind(Message message) throws IOException {
         String name = message.string();
-        PreparedStatements.Prepared prepared = session.prepared().get(message.string());
+        String statement = message.string();
+        PreparedStatements.Prepared prepared = session.prepared().get(statement);
         List<SqlType> types = prepared.description().parameters();
         IntPredicate binary = formats(message, types.size());
         int count = message.count();
@@ -213,6 +224,7 @@ final class QueryProtocol implements AutoCloseable {
         closePortal(name);
         Portal portal = new Portal(
                 session, prepared.statement(), prepared.text(), Parameters.of(types, values), columns, resultFormats);
+        portal.adaptable = statement.isEmpty() && prepared.statement() instanceof Statement.Select;
         // A named portal may outlast its statement.
         portal.memory.reserve(PreparedStatements.bytesFor(
                 (long) message.size() + (name.isEmpty() ? 0 : prepared.text().length())));
@@ -239,7 +251,7 @@ final class QueryProtocol implements AutoCloseable {
         if ((codes.length > 1 && codes.length != values) || Arrays.stream(codes).anyMatch(code -> code > 1)) {
             throw Message.violation("invalid format codes in bind message");
         }
-        return index -> codes.length > 0 && codes[codes.length == 1 ? 0 : index] == 1;
+        return index -> codes.length > 0 && codes[Math.min(index, codes.length - 1)] == 1;
     }
 
     private static boolean isStatement(Message message) {
@@ -256,7 +268,10 @@ final class QueryProtocol implements AutoCloseable {
             if (!portals.containsKey(name) && session.cursors().columns(name) != null) {
                 out.rowDescription(session.cursors().columns(name), _ -> false);
             } else {
-                out.rowDescription(portal(name).columns, portal(name).binary);
+                undescribed = portal(name);
+                if (!undescribed.adaptable) {
+                    sendDescription();
+                }
             }
             return;
         }
@@ -270,8 +285,20 @@ final class QueryProtocol implements AutoCloseable {
         out.rowDescription(description.columns(), _ -> false);
     }
 
+    private void sendDescription() throws IOException {
+        Portal portal = undescribed;
+        if (portal != null) {
+            undescribed = null;
+            portal.adaptable = false;
+            out.rowDescription(portal.columns, portal.binary);
+        }
+    }
+
     private void execute(String name, int limit) throws IOException {
         Portal portal = portal(name);
+        if (portal != undescribed) {
+            sendDescription();
+        }
         currentText = portal.text;
         if (portal.statement == null) {
             out.send('I');
@@ -303,6 +330,10 @@ final class QueryProtocol implements AutoCloseable {
             out.charset = session.settings().charset();
             List<Column> columns =
                     result.cursor() == null || portal.statement instanceof Statement.CopyOut ? null : result.columns();
+            if (portal == undescribed) {
+                portal.columns = columns;
+                sendDescription();
+            }
             if (describe && columns != null) {
                 out.rowDescription(columns, portal.binary);
             }

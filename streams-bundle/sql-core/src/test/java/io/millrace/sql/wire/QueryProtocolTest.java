@@ -113,6 +113,27 @@ class QueryProtocolTest {
     }
 
     @Test
+    void anUnnamedQueryIsDescribedWithTheColumnsThatItReturns() throws IOException {
+        query("create table t (v int); insert into t values (1)");
+        send(parse("", "table t"), parse("named", "table t"), SYNC);
+        send(
+                parse("drop", "drop table t"),
+                bind("", "drop"),
+                EXECUTE_UNNAMED,
+                parse("create", "create table t (v text)"),
+                bind("", "create"),
+                EXECUTE_UNNAMED,
+                parse("insert", "insert into t values ('a')"),
+                bind("", "insert"),
+                EXECUTE_UNNAMED,
+                SYNC);
+        assertThat(send(BIND_UNNAMED, "DP\0", EXECUTE_UNNAMED, SYNC)).isEqualTo("2 T [a] C");
+        assertThat(send(BIND_UNNAMED, "DP\0", SYNC)).isEqualTo("2 T");
+        assertThat(send(BIND_UNNAMED, EXECUTE_UNNAMED, SYNC)).endsWith("0A000");
+        assertThat(send(bind("", "named"), "DP\0", EXECUTE_UNNAMED, SYNC)).endsWith("0A000");
+    }
+
+    @Test
     void aPortalEndsWithItsBlock() throws IOException {
         query("begin");
         assertThat(send(parse("", "select generate_series(1, 3)"), bind("p", ""), fetchOne("p"), SYNC))
