@@ -70,6 +70,10 @@ public record LogConfig(Map<String, String> overrides, Map<String, String> value
         return values.get("cleanup.policy").contains("delete");
     }
 
+    public boolean tiered() {
+        return Boolean.parseBoolean(values.get("remote.storage.enable"));
+    }
+
     public boolean writeCaching() {
         return Boolean.parseBoolean(values.get("write.caching"));
     }

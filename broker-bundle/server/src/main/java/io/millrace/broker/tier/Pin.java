@@ -1,0 +1,68 @@
+package io.millrace.broker.tier;
+
+import io.millrace.api.objects.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Keeps remote segments from being deleted, for a backup that refers to them. A backup writes its pin and then confirms
+ * that the manifest still has the segments; a deleter drops them from the manifest and then reads the pins. So one of
+ * the two always sees the other.
+ */
+public record Pin(List<Range> ranges) {
+
+    /** Holds every segment of the partition that overlaps the offsets; the end is exclusive. */
+    public record Range(Uuid topicId, int partition, long startOffset, long endOffset) {}
+
+    public static String key(String clusterId, String repositoryId) {
+        return clusterId + "/pins/" + repositoryId;
+    }
+
+    /** Returns the union of the cluster's pins. Blocks. Fails if one of them cannot be read. */
+    public static Pin loadAll(ObjectStore store, String clusterId) throws IOException {
+        List<Range> ranges = new ArrayList<>();
+        for (ObjectStore.Entry entry : store.list(key(clusterId, ""))) {
+            Optional<ObjectStore.Versioned> pin = store.get(entry.key());
+            if (pin.isPresent()) {
+                ranges.addAll(decode(entry.key(), pin.get().bytes()).ranges);
+            }
+        }
+        return new Pin(ranges);
+    }
+
+    public boolean holds(Uuid topicId, int partition, long baseOffset, long endOffset) {
+        return ranges.stream()
+                .anyMatch(range -> range.topicId.equals(topicId)
+                        && range.partition == partition
+                        && range.startOffset < endOffset
+                        && baseOffset < range.endOffset);
+    }
+
+    public byte[] encode() {
+        Document.Writer out = new Document.Writer("pin");
+        for (Range range : ranges) {
+            out.line("range")
+                    .field("topic", range.topicId)
+                    .field("partition", range.partition)
+                    .field("start", range.startOffset)
+                    .field("end", range.endOffset);
+        }
+        return out.toBytes();
+    }
+
+    /** @param key names the object in errors */
+    public static Pin decode(String key, byte[] bytes) throws IOException {
+        return Document.parse(key, "pin", bytes, document -> new Pin(document.all("range", Pin::range)));
+    }
+
+    private static Range range(Document.Line line) {
+        return new Range(
+                Uuid.fromString(line.text("topic")),
+                line.getInt("partition"),
+                line.getLong("start"),
+                line.getLong("end"));
+    }
+}
