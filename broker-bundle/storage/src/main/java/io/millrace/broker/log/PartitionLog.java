@@ -4,6 +4,7 @@ import io.millrace.broker.log.follow.CommitTracker;
 import io.millrace.broker.log.follow.ReplicaStorage;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -152,7 +153,23 @@ public interface PartitionLog {
      */
     boolean whenDurable(long offset, Runnable then);
 
+    /** @throws RemoteReadException if the log is tiered and has not loaded its manifest; so do all reads and searches that need the remote store */
     long startOffset();
+
+    /** As {@link #startOffset}, but -1 while that is unknown. */
+    default long knownStartOffset() {
+        return startOffset();
+    }
+
+    /** The part of this log that is on this node's disk: the log itself, unless it is tiered. */
+    default PartitionLog local() {
+        return this;
+    }
+
+    /** The offset after the last one in the remote store; -1 if nothing is there, and empty unless the log is tiered. */
+    default OptionalLong tieredEndOffset() {
+        return OptionalLong.empty();
+    }
 
     /** Offset of the next record. */
     long endOffset();
@@ -184,6 +201,10 @@ public interface PartitionLog {
      * moment: of a transaction that is cleaned or deleted meanwhile there are records and mention, or neither.
      */
     Committed readCommitted(long offset, int maxBytes, long maxOffset, boolean minOneBatch);
+
+    /** The caller is done with what it has read. Until then, a slice of remote records takes room in the node's cache. */
+    default void release(Records read) {
+    }
 
     /** Aborted transactions that overlap [fromOffset, toOffset), by first offset. */
     List<AbortedTransaction> abortedTransactions(long fromOffset, long toOffset);
