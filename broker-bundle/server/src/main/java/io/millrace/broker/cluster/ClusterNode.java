@@ -112,6 +112,7 @@ final class ClusterNode implements AutoCloseable {
                 self,
                 images,
                 node -> connect(node, Hello.Purpose.REPLICATION),
+                (topic, partition, epoch, start) -> metadata.remoteStates().load(topic, partition, epoch, start),
                 () -> metadata.settings().number("log.scrub.bytes.per.second"),
                 () -> metadata.settings().number("balancer.bytes.per.second"));
         this.stalls = new StallMonitor(

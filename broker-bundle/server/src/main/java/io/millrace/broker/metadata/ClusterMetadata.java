@@ -3,6 +3,7 @@ package io.millrace.broker.metadata;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.follow.RemoteStates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     private final TopicChanges topicChanges;
     private final ConfigChanges configChanges;
     private final FollowerReads followerReads;
+    private volatile RemoteStates remoteStates;
     private volatile BooleanSupplier mayLead = () -> true;
     private volatile BiPredicate<Uuid, Integer> uncleanElection = (_, _) -> false;
 
@@ -272,6 +274,15 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     /** @param lease whether this node may lead partitions, asked for each that a client wants */
     public void leadWhile(BooleanSupplier lease) {
         mayLead = lease;
+    }
+
+    /** Call before the node follows a tiered partition. */
+    public void setRemoteStates(RemoteStates states) {
+        remoteStates = states;
+    }
+
+    public RemoteStates remoteStates() {
+        return remoteStates;
     }
 
     private ApiException notLed(TopicPartition partition) {

@@ -1,9 +1,11 @@
 package io.millrace.broker.replica;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.follow.LogState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.slf4j.Logger;
@@ -19,13 +21,15 @@ final class FollowerReplica {
     private final FollowerState state;
     private final ReplicaLog logView;
     private final int leaderEpoch;
+    private final Bootstrap bootstrap;
     private volatile long highWatermark;
     private volatile boolean mayMissTombstones;
     private volatile boolean matchesLeader;
     private volatile boolean hasConsumers;
 
-    FollowerReplica(PartitionId id, PartitionLog log, int leaderEpoch, long highWatermark) {
+    FollowerReplica(PartitionId id, PartitionLog log, int leaderEpoch, long highWatermark, Bootstrap bootstrap) {
         this.id = id;
+        this.bootstrap = bootstrap;
         this.log = log;
         this.state = new FollowerState(leaderEpoch, highWatermark);
         this.logView = new LogView(log);
@@ -73,6 +77,11 @@ final class FollowerReplica {
         return true;
     }
 
+    /** @see Bootstrap#waitingFor */
+    Optional<String> waitingFor() {
+        return bootstrap.waitingFor();
+    }
+
     ReplicateAck.Progress progress() {
         // Read in this order, so that records appended in between are not reported as stored.
         long stored = log.storedOffset();
@@ -93,15 +102,24 @@ final class FollowerReplica {
             case FollowerStep.Ignore _ -> {
                 return false;
             }
-            case FollowerStep.Truncate(long offset) -> truncate(offset);
-            case FollowerStep.RestartAt(long offset) -> log.restartAt(offset);
+            case FollowerStep.Truncate(long offset) -> {
+                bootstrap.cancel();
+                truncate(offset, result.tiered());
+            }
+            case FollowerStep.RestartAt(long offset) -> {
+                if (!restartAt(offset, result.tiered())) {
+                    return false;
+                }
+            }
             case FollowerStep.Append(long startOffset, boolean journal) -> {
+                bootstrap.cancel();
                 awaited = journal;
                 if (records.hasRemaining()) {
                     requireTombstones(MemoryRecords.readableRecords(records));
                     log.appendAsReplica(MemoryRecords.readableRecords(records), journal);
                 }
-                start = startOffset;
+                // Until its own metadata says that it is tiered, the log would delete its state with the records.
+                start = result.tiered() && !log.config().tiered() ? 0 : startOffset;
             }
         }
         state.onStepDone(result, logView);
@@ -119,6 +137,21 @@ final class FollowerReplica {
         return awaited;
     }
 
+    /** Returns false while the state is being loaded. */
+    private boolean restartAt(long offset, boolean tiered) {
+        if (!tiered) {
+            bootstrap.cancel();
+            log.restartAt(offset);
+            return true;
+        }
+        if (!log.config().tiered()) {
+            throw new KafkaException("this node's metadata does not say yet that the topic is tiered");
+        }
+        Optional<LogState> loaded = bootstrap.poll(offset);
+        loaded.ifPresent(log.replica()::restartWith);
+        return loaded.isPresent();
+    }
+
     private void requireTombstones(MemoryRecords next) {
         if (mayMissTombstones && MissedTombstones.skipOffsets(next, log.endOffset())) {
             log.replica().markDamaged(log.startOffset());
@@ -128,7 +161,7 @@ final class FollowerReplica {
         }
     }
 
-    private void truncate(long offset) {
+    private void truncate(long offset, boolean tiered) {
         if (offset < highWatermark) {
             List<Path> copies = log.replica().copyFrom(offset);
             LOG.error(
@@ -144,7 +177,9 @@ final class FollowerReplica {
                 log.replica().markDamaged(log.startOffset());
             }
         }
-        log.truncateTo(offset);
+        // The leader drops the remote segment in which the logs diverge. This replica may have to upload its first
+        // records again, so it starts over from the leader's local log.
+        log.truncateTo(tiered && offset < log.startOffset() ? 0 : offset);
     }
 
     private void advanceLogStart(long startOffset) {

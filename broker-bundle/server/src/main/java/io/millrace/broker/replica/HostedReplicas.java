@@ -2,6 +2,7 @@ package io.millrace.broker.replica;
 
 import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.follow.RemoteStates;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.ReplicaRoles;
@@ -52,6 +53,7 @@ final class HostedReplicas implements ReplicaRoles {
 
     private final int self;
     private final Workers workers;
+    private final RemoteStates remote;
     private final long maxLagMs;
     private final LongSupplier monotonicMillis;
     private final InstantSource clock;
@@ -76,9 +78,16 @@ final class HostedReplicas implements ReplicaRoles {
     private final Map<PartitionId, Integer> copiedFrom = new HashMap<>();
 
     /** @param maxLagMs how long a follower may lag before an ISR shrink removes it */
-    HostedReplicas(int self, Workers workers, long maxLagMs, LongSupplier monotonicMillis, InstantSource clock) {
+    HostedReplicas(
+            int self,
+            Workers workers,
+            RemoteStates remote,
+            long maxLagMs,
+            LongSupplier monotonicMillis,
+            InstantSource clock) {
         this.self = self;
         this.workers = workers;
+        this.remote = remote;
         this.maxLagMs = maxLagMs;
         this.monotonicMillis = monotonicMillis;
         this.clock = clock;
@@ -152,7 +161,8 @@ final class HostedReplicas implements ReplicaRoles {
                             ? LogDescription.of(log, state.leaderEpoch(), known)
                             : null);
         } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
-            FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log));
+            Bootstrap bootstrap = new Bootstrap(id, state.leaderEpoch(), remote, () -> workers.acknowledge(id));
+            FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log), bootstrap);
             if (log.endOffset() == log.startOffset()) {
                 copiedFrom.put(id, state.leader());
             } else if (!Objects.equals(copiedFrom.get(id), state.leader())) {
@@ -212,6 +222,10 @@ final class HostedReplicas implements ReplicaRoles {
             if (ReplicaRepair.isDamaged(log)) {
                 log.replica().truncateDamage();
                 upToDate.remove(id);
+            }
+            if (log.config().tiered() && log.replica().lacksState()) {
+                // After a repair, or a crash while it was emptied. From offset 0 it restarts with the state.
+                log.truncateTo(0);
             }
             return true;
         } catch (KafkaException e) {

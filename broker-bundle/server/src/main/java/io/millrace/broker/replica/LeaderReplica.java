@@ -222,7 +222,12 @@ final class LeaderReplica implements CommitTracker {
     FetchResult fetchResult(EpochEnd diverging) {
         lock.lock();
         try {
-            return new FetchResult(log.startOffset(), state.highWatermark(), state.awaited(), diverging);
+            return new FetchResult(
+                    log.startOffset(),
+                    state.highWatermark(),
+                    state.awaited(),
+                    diverging,
+                    log.config().tiered());
         } finally {
             lock.unlock();
         }

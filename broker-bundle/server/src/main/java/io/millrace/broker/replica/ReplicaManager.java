@@ -1,6 +1,7 @@
 package io.millrace.broker.replica;
 
 import io.millrace.broker.control.ReplicaLogInfo;
+import io.millrace.broker.log.follow.RemoteStates;
 import io.millrace.broker.metadata.Images;
 import io.millrace.broker.metadata.ReplicaRoles;
 import io.millrace.broker.peer.Hello;
@@ -46,10 +47,15 @@ public final class ReplicaManager implements AutoCloseable {
      * @param moveBytesPerSecond the rate of the copies that the balancer starts
      */
     public ReplicaManager(
-            int self, Images images, Dialer dialer, LongSupplier scrubBytesPerSecond, LongSupplier moveBytesPerSecond) {
+            int self,
+            Images images,
+            Dialer dialer,
+            RemoteStates remote,
+            LongSupplier scrubBytesPerSecond,
+            LongSupplier moveBytesPerSecond) {
         this.dialer = dialer;
-        this.replicas =
-                new HostedReplicas(self, new Threads(), MAX_LAG_MS, ReplicaManager::now, InstantSource.system());
+        this.replicas = new HostedReplicas(
+                self, new Threads(), remote, MAX_LAG_MS, ReplicaManager::now, InstantSource.system());
         this.throttle = new ReplicationThrottle(self, images::image);
         this.moveThrottle = new MoveThrottle(self, images::image, moveBytesPerSecond);
         this.isrUpdater = new IsrUpdater(self, images, replicas::leaders);

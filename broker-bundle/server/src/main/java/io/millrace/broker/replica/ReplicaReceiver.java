@@ -83,7 +83,8 @@ final class ReplicaReceiver implements AutoCloseable {
 
     /** Returns empty if the last attempt to copy the partition worked. */
     Optional<String> lastError(PartitionId partition) {
-        return Optional.ofNullable(errors.getOrDefault(partition, connectionError));
+        return Optional.ofNullable(errors.getOrDefault(partition, connectionError))
+                .or(() -> Optional.ofNullable(find(partition)).flatMap(FollowerReplica::waitingFor));
     }
 
     synchronized boolean isEmpty() {
@@ -174,7 +175,10 @@ final class ReplicaReceiver implements AutoCloseable {
                 if (apply(partition, part, records)) {
                     awaited.add(partition);
                 }
-                done.add(part.partition());
+                // The leader would repeat its result for each acknowledgement.
+                if (partition.waitingFor().isEmpty()) {
+                    done.add(part.partition());
+                }
                 errors.remove(part.partition());
             } catch (KafkaException e) {
                 if (errors.put(part.partition(), String.valueOf(e.getMessage())) == null) {

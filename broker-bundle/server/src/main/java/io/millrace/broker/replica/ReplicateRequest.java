@@ -24,6 +24,10 @@ record ReplicateRequest(long sequence, List<Part> parts) {
     private static final int PART_BYTES =
             PartitionId.BYTES + 2 * Integer.BYTES + Long.BYTES + 1 + 4 * Long.BYTES + 2 * Integer.BYTES;
     private static final int NONE = Integer.MIN_VALUE;
+    private static final byte NOT_LED = 0;
+    private static final byte LOCAL = 1;
+    /** Releases without tiered storage read this as {@link #LOCAL}. */
+    private static final byte TIERED = 2;
 
     ByteBuffer header() {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + parts.size() * PART_BYTES)
@@ -35,7 +39,7 @@ record ReplicateRequest(long sequence, List<Part> parts) {
                     .putLong(part.position.offset())
                     .putInt(part.position.lastEpoch());
             FetchResult result = part.result;
-            bytes.put((byte) (result == null ? 0 : 1));
+            bytes.put(result == null ? NOT_LED : result.tiered() ? TIERED : LOCAL);
             if (result != null) {
                 EpochEnd diverging = result.diverging();
                 bytes.putLong(result.startOffset())
@@ -57,7 +61,8 @@ record ReplicateRequest(long sequence, List<Part> parts) {
         for (int i = 0; i < count; i++) {
             PartitionId partition = PartitionId.read(bytes);
             FetchPosition position = new FetchPosition(bytes.getInt(), bytes.getLong(), bytes.getInt());
-            if (bytes.get() == 0) {
+            byte kind = bytes.get();
+            if (kind == NOT_LED) {
                 parts.add(new Part(partition, position, null, 0));
                 continue;
             }
@@ -68,7 +73,10 @@ record ReplicateRequest(long sequence, List<Part> parts) {
             long offset = bytes.getLong();
             EpochEnd diverging = epoch == NONE ? null : new EpochEnd(epoch, offset);
             parts.add(new Part(
-                    partition, position, new FetchResult(start, highWatermark, awaited, diverging), bytes.getInt()));
+                    partition,
+                    position,
+                    new FetchResult(start, highWatermark, awaited, diverging, kind == TIERED),
+                    bytes.getInt()));
         }
         return new ReplicateRequest(sequence, parts);
     }

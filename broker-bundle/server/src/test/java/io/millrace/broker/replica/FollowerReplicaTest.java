@@ -42,7 +42,7 @@ class FollowerReplicaTest {
                         false);
             }
             log.follow(4);
-            FollowerReplica follower = new FollowerReplica(ID, log, 1, 4);
+            FollowerReplica follower = new FollowerReplica(ID, log, 1, 4, new Bootstrap(ID, 1, null, () -> {}));
 
             diverge(follower, 4);
             assertThat(log.replica().damagedFrom()).isEmpty();

@@ -31,7 +31,8 @@ class HostedReplicasTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final List<Integer> OTHERS = List.of(1, 2);
 
-    private final HostedReplicas replicas = (HostedReplicas) new SteppedReplicas(3, 1, 1, Clock.systemUTC()).roles();
+    private final HostedReplicas replicas =
+            (HostedReplicas) new SteppedReplicas(3, 1, 1, null, Clock.systemUTC()).roles();
 
     @TempDir
     private Path directory;

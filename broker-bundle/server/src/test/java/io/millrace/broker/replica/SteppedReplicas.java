@@ -3,6 +3,7 @@ package io.millrace.broker.replica;
 import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.log.follow.CommitTracker;
+import io.millrace.broker.log.follow.RemoteStates;
 import io.millrace.broker.metadata.ReplicaRoles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,10 +69,10 @@ public final class SteppedReplicas {
     private final Map<PartitionId, Integer> followed = new HashMap<>();
     private final Map<Connection, FollowerSession> sessions = new HashMap<>();
 
-    public SteppedReplicas(int self, long maxLagMs, int maxFetchBytes, InstantSource clock) {
+    public SteppedReplicas(int self, long maxLagMs, int maxFetchBytes, RemoteStates remote, InstantSource clock) {
         this.self = self;
         this.maxFetchBytes = maxFetchBytes;
-        this.replicas = new HostedReplicas(self, new Polled(), maxLagMs, clock::millis, clock);
+        this.replicas = new HostedReplicas(self, new Polled(), remote, maxLagMs, clock::millis, clock);
     }
 
     public ReplicaRoles roles() {
@@ -101,6 +102,12 @@ public final class SteppedReplicas {
     /** Returns empty unless this node follows another one. */
     public Optional<Integer> followedNode(PartitionId partition) {
         return Optional.ofNullable(followed.get(partition));
+    }
+
+    /** Whether this follower waits for the remote tier. */
+    public boolean isBootstrapping(PartitionId partition) {
+        FollowerReplica follower = replicas.follower(partition);
+        return follower != null && follower.waitingFor().isPresent();
     }
 
     public Fetch fetch(PartitionId partition, long nodeEpoch) {

@@ -138,6 +138,12 @@ final class LeaderEpochs {
         }
     }
 
+    /** Replaces all epochs. Durable on return. */
+    void reset(Map<Integer, Long> epochs) throws IOException {
+        starts = new TreeMap<>(epochs);
+        write();
+    }
+
     private void write() throws IOException {
         version++;
         Unwritten all = unwritten();

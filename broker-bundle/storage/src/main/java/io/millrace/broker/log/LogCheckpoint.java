@@ -95,6 +95,40 @@ final class LogCheckpoint {
         replay.restore(snapshots, end, Long.MAX_VALUE);
     }
 
+    /** The log has no segments, and is about to begin at that offset. With all locks held; durable on return. */
+    void beginAt(long offset, ByteBuffer snapshot, Map<Integer, Long> epochStarts) throws IOException {
+        unwritten.clear();
+        snapshots.truncateTo(0);
+        epochs.reset(epochStarts);
+        snapshots.write(offset, snapshot, _ -> false);
+    }
+
+    boolean hasSnapshotAt(long offset) {
+        locks.renaming().lock();
+        locks.appending().lock();
+        try {
+            return unwritten.containsKey(offset) || snapshots.has(offset);
+        } finally {
+            locks.appending().unlock();
+            locks.renaming().unlock();
+        }
+    }
+
+    /** Stores what a start could no longer find once the segments before that one are gone. With {@code renaming} and {@code appending} held. */
+    void storeStateAt(long baseOffset, LogReplay replay, TopicPartition partition) throws IOException {
+        LeaderEpochs.Unwritten newEpochs = epochs.unwritten();
+        if (newEpochs != null) {
+            newEpochs.write();
+            epochs.written(newEpochs);
+        }
+        if (!snapshots.has(baseOffset)) {
+            ByteBuffer waiting = unwritten.get(baseOffset);
+            snapshots.write(baseOffset, waiting != null ? waiting.duplicate() : replay.snapshotAt(snapshots, baseOffset, new ProducerStates(partition)),
+                    segments::begins);
+            unwritten.remove(baseOffset);
+        }
+    }
+
     /** Brings to disk what was appended, and beside it what the next start would otherwise have to read the log for. */
     void write() throws IOException {
         flush.run();

@@ -3,12 +3,14 @@ package io.millrace.broker.log;
 import io.millrace.broker.log.clean.CleanableLog;
 import io.millrace.broker.log.file.ClosedLog;
 import io.millrace.broker.log.file.DurableFile;
+import io.millrace.broker.log.follow.LogState;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
@@ -121,6 +123,31 @@ final class LogFiles {
         requireSpace();
         announceCut(0);
         return change(0, offset, () -> beginAnew(offset));
+    }
+
+    /** Likewise. @see io.millrace.broker.log.follow.ReplicaStorage#restartWith */
+    List<Segment> restartWith(LogState state) {
+        long offset = state.offset();
+        ProducerStates producers = new ProducerStates(partition);
+        if (state.producers() != null && !producers.restore(state.producers().duplicate())) {
+            throw new CorruptRecordException(partition + ": the producer snapshot for offset " + offset + " is damaged");
+        }
+        requireSpace();
+        announceCut(0);
+        return change(0, offset, () -> {
+            checkpoint.lower(place, partition, 0);
+            manifest.invalidate();
+            List<Segment> old = List.copyOf(segments.all());
+            old.forEach(Segment::detach);
+            unlink(old);
+            // The old records must not return beside the new state, and the new segment must not exist without it.
+            DurableFile.syncFolder(place.folder().path());
+            checkpoint.beginAt(offset, producers.snapshot(), state.epochs());
+            replaceEnd(old, tail.emptyAt(offset), offset);
+            manifest.truncatedTo(0);
+            offsets.startAt(offset);
+            return old;
+        });
     }
 
     /** A cut writes a little, and one that does not come to its end would take the log offline. Whoever follows a leader tries again later. */
@@ -246,6 +273,9 @@ final class LogFiles {
                 if (segments.count() == 1) {
                     tail.roll();
                 }
+                if (limits.tiered()) {
+                    keepStateAfter(segment);
+                }
                 // First what may fail: a segment that is taken out and is not behind the start leaves a hole, and who reads there reads nothing for ever.
                 segment.retire();
                 segments.remove(segment);
@@ -256,11 +286,25 @@ final class LogFiles {
             }
             if (!gone.isEmpty()) {
                 manifest.startedAt(offsets.start());
-                epochs.startAt(offsets.start());
+                if (!limits.tiered()) {
+                    epochs.startAt(offsets.start());
+                }
             }
         } finally {
             locks.appending().unlock();
             locks.renaming().unlock();
+        }
+    }
+
+    /** The segment's records live on in the remote tier, so its producers and leader epochs still count. */
+    private void keepStateAfter(Segment first) throws IOException {
+        try {
+            checkpoint.storeStateAt(segments.all().stream().skip(1).findFirst().orElseThrow().baseOffset(), replay, partition);
+        } catch (IOException e) {
+            // On a full disk, only the deletion makes room.
+            if (!Shortage.SPACE.isWhy(e)) {
+                throw e;
+            }
         }
     }
 

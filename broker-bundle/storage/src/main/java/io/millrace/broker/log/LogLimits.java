@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.TimestampType;
 record LogLimits(int maxBatchBytes, int segmentBytes, long segmentMs, long segmentJitterMs, int segmentIndexBytes, int indexIntervalBytes,
                  long maxAheadMs, long maxBehindMs, TimestampType timestampType, Compression compression, int maxDecompressedBytes,
                  boolean compacted, boolean deleted, boolean writeCaching, long flushRecords, long flushMs, long retentionMs, long retentionBytes,
-                 long fileDeleteDelayMs) {
+                 long fileDeleteDelayMs, boolean tiered) {
 
     /** What is in the active segment is not compacted, so that one must end in time. */
     private static long segmentMs(LogConfig config) {
@@ -40,7 +40,7 @@ record LogLimits(int maxBatchBytes, int segmentBytes, long segmentMs, long segme
                 config.getLong("message.timestamp.before.max.ms"), config.timestampType(), compression(config),
                 config.getInt("max.decompressed.message.bytes"), config.compacted(), config.deleted(), config.writeCaching(),
                 config.getLong("flush.messages"), config.getLong("flush.ms"), config.getLong("retention.ms"), config.getLong("retention.bytes"),
-                config.getLong("file.delete.delay.ms"));
+                config.getLong("file.delete.delay.ms"), config.tiered());
     }
 
     /** The oldest time that a client's record may have. */

@@ -2,6 +2,7 @@ package io.millrace.broker.log;
 
 import io.millrace.broker.log.AbortedTransactions.Entry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -39,6 +40,27 @@ final class LogReplay {
                 replay(segment, from, trustedUntil);
             }
         }
+    }
+
+    /** Returns a snapshot of the producers as they were where a segment begins. Reads the log from the last snapshot before it. */
+    ByteBuffer snapshotAt(ProducerSnapshots snapshots, long baseOffset, ProducerStates past) throws IOException {
+        long from = snapshots.restore(past, baseOffset, segments.first().baseOffset());
+        for (Segment segment : segments.from(from)) {
+            if (segment.baseOffset() >= baseOffset) {
+                break;
+            }
+            try {
+                for (FileChannelRecordBatch batch : segment.batchesFrom(segment.positionBefore(from))) {
+                    if (batch.baseOffset() >= from) {
+                        past.appended(batch);
+                    }
+                }
+            } catch (RuntimeException damaged) {
+                ReadFailure.throwUnlessDamage(segment.logFile(), damaged);
+                LOG.error("{} is damaged, so the producer state in the rest of it is unknown: {}", segment.path(".log"), damaged.getMessage());
+            }
+        }
+        return past.snapshot();
     }
 
     private void replay(Segment segment, long from, long trustedUntil) throws IOException {

@@ -43,6 +43,10 @@ final class ProducerSnapshots {
         }
     }
 
+    boolean has(long offset) {
+        return offsets.contains(offset) && Files.exists(folder.snapshot(offset));
+    }
+
     /** Goes on in another folder, which has what this one has. */
     void moveTo(PartitionFolder copy) {
         folder = copy;
@@ -61,12 +65,13 @@ final class ProducerSnapshots {
     }
 
     /**
-     * Loads the newest whole snapshot at or before the offset. One before the first segment is stale: the batches that followed it are deleted.
+     * Loads the newest whole snapshot at or before the offset. One before the first segment is stale: the batches that followed it are deleted. That
+     * of the first segment always counts, because nothing else tells of what preceded it.
      *
      * @return its offset, or {@code firstSegment} if there is none
      */
     long restore(ProducerStates producers, long atMost, long firstSegment) throws IOException {
-        for (long offset : offsets.subSet(Math.min(firstSegment, atMost + 1), true, atMost + 1, false).descendingSet()) {
+        for (long offset : offsets.subSet(firstSegment, true, Math.max(firstSegment, atMost), true).descendingSet()) {
             try {
                 if (producers.restore(ByteBuffer.wrap(Files.readAllBytes(folder.snapshot(offset))))) {
                     return offset;

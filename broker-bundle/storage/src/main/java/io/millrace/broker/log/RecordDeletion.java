@@ -11,6 +11,10 @@ final class RecordDeletion {
 
     /** @see PartitionLog#deleteBefore */
     static long deleteBefore(SegmentedLog log, long offset, long now) {
+        if (log.limits().tiered() && log.flush().durableOffset() < offset) {
+            // After a power loss the log would skip to the offset, without the state that the lost records leave.
+            log.flush().run();
+        }
         try {
             long start = log.files().deleteBefore(offset);
             if (log.files().segments().count() > 1

@@ -1,5 +1,6 @@
 package io.millrace.broker.log;
 
+import io.millrace.broker.log.follow.LogState;
 import io.millrace.broker.log.follow.ReplicaRole;
 import io.millrace.broker.log.follow.ReplicaStorage;
 import java.io.IOException;
@@ -217,6 +218,20 @@ final class ReplicaFiles implements ReplicaStorage {
                 log.files().renaming().unlock();
             }
         });
+    }
+
+    @Override
+    public void restartWith(LogState state) {
+        log.closeLater(log.files().restartWith(state));
+    }
+
+    @Override
+    public boolean lacksState() {
+        long end = log.endOffset();
+        return end > 0
+                && log.startOffset() == end
+                && log.files().segments().active().bytes() == 0
+                && !log.checkpoint().hasSnapshotAt(end);
     }
 
     @Override

@@ -257,11 +257,12 @@ final class Segment {
     /** Removes all files at once: the log may begin another segment of that name. Who found this one before goes on, if it was {@link #detach detached}. */
     void unlink() throws IOException {
         Files.deleteIfExists(path(".log"));
+        // The snapshot stays: it describes what precedes the segment, and the log may go on from there.
         unlinkBeside();
     }
 
     private void unlinkBeside() throws IOException {
-        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", ".snapshot", RollMarker.SUFFIX}) {
+        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", RollMarker.SUFFIX}) {
             Files.deleteIfExists(path(suffix));
         }
     }
@@ -277,6 +278,7 @@ final class Segment {
         Files.deleteIfExists(path(".log.deleted"));
         if (!isBegunAgain) {
             unlinkBeside();
+            Files.deleteIfExists(path(".snapshot"));
         }
     }
 

@@ -297,7 +297,7 @@ final class SegmentedLog implements PartitionLog {
         closeLater(files.restartAt(offset));
     }
 
-    private void closeLater(List<Segment> cut) {
+    void closeLater(List<Segment> cut) {
         if (!cut.isEmpty()) {
             deleteLater(() -> cut.forEach(this::close));
         }

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /** Drops the product's log events on the threads of a simulation, which has hundreds of recoveries and compactions. */
-final class QuietLogging extends TurboFilter {
+public final class QuietLogging extends TurboFilter {
 
     private static final ThreadLocal<Boolean> IS_QUIET = new InheritableThreadLocal<>();
 
@@ -17,7 +17,7 @@ final class QuietLogging extends TurboFilter {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new QuietLogging());
     }
 
-    static void run(Runnable simulation) {
+    public static void run(Runnable simulation) {
         IS_QUIET.set(true);
         try {
             simulation.run();

@@ -68,7 +68,8 @@ final class RealStorage implements NodeStorage {
             store = new SteppedStore(
                     logDirectory(data), logs.settings.store(), logs.clock, process::schedule, machine::diskDelay);
             evidence = new SimulatedEvidence(data, store.store());
-            replicas = new SteppedReplicas(machine.id, cluster.maxLagMs, logs.settings.maxFetchBytes(), logs.clock);
+            replicas =
+                    new SteppedReplicas(machine.id, cluster.maxLagMs, logs.settings.maxFetchBytes(), null, logs.clock);
             store.store().logs().stream()
                     .sorted(Comparator.comparingInt(log -> log.topicPartition().partition()))
                     .forEach(this::audit);

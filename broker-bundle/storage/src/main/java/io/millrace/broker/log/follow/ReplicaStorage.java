@@ -44,6 +44,18 @@ public interface ReplicaStorage {
     void repaired();
 
     /**
+     * Empties the log and restarts it with that state. Durable on return. After a crash the log has the state, or ends
+     * no later than it did before.
+     *
+     * @param state of an offset after the log's end
+     * @throws org.apache.kafka.common.KafkaException if the state is invalid, or cannot be written now
+     */
+    void restartWith(LogState state);
+
+    /** Whether the log is empty, and knows nothing of the producers before its start. */
+    boolean lacksState();
+
+    /**
      * Copies the records from that offset on into files that the log never reads or deletes.
      *
      * @throws org.apache.kafka.common.errors.KafkaStorageException if they cannot be written
