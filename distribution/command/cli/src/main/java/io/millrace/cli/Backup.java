@@ -1,8 +1,8 @@
 package io.millrace.cli;
 
+import io.millrace.backup.Manifest;
 import io.millrace.cli.backup.BackupDirectory;
 import io.millrace.cli.backup.BackupRun;
-import io.millrace.cli.backup.Manifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
-import io.millrace.cli.backup.Manifest;
-import io.millrace.cli.backup.Source;
+import io.millrace.backup.Manifest;
+import io.millrace.backup.Source;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

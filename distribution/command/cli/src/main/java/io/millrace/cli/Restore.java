@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
+import io.millrace.backup.Manifest;
 import io.millrace.cli.backup.BackupDirectory;
-import io.millrace.cli.backup.Manifest;
 import io.millrace.cli.backup.RestoreRun;
 import java.io.IOException;
 import java.net.URLClassLoader;

@@ -1,5 +1,7 @@
 package io.millrace.cli.backup;
 
+import io.millrace.backup.Batch;
+import io.millrace.backup.Manifest;
 import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -1,7 +1,9 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.backup.Manifest.Log;
-import io.millrace.cli.backup.Source.Snapshot;
+import io.millrace.backup.Manifest;
+import io.millrace.backup.Manifest.Log;
+import io.millrace.backup.Source;
+import io.millrace.backup.Source.Snapshot;
 import io.millrace.launcher.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;

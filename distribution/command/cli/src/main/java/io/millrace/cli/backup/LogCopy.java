@@ -1,7 +1,9 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.backup.Manifest.Chunk;
-import io.millrace.cli.backup.Manifest.Log;
+import io.millrace.backup.Batch;
+import io.millrace.backup.Manifest.Chunk;
+import io.millrace.backup.Manifest.Log;
+import io.millrace.backup.Source;
 import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

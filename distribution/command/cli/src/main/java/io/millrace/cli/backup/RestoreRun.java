@@ -1,5 +1,6 @@
 package io.millrace.cli.backup;
 
+import io.millrace.backup.Manifest;
 import io.millrace.launcher.Instance;
 import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedOutputStream;

@@ -1,4 +1,4 @@
-package io.millrace.cli.backup;
+package io.millrace.backup;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ public record Manifest(
             require(topicId, "[\\w-]+");
         }
 
-        long bytes() {
+        public long bytes() {
             return chunks.stream().mapToLong(Chunk::bytes).sum();
         }
     }
@@ -75,7 +75,7 @@ public record Manifest(
                 + files.stream().mapToLong(File::size).sum();
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         StringBuilder text = new StringBuilder(FORMAT + VERSION + "\n");
         line(text, "cluster", clusterId, time, secured, metadata);
         files.forEach(file -> line(text, "file", file.sha256, file.size, file.path));
@@ -100,7 +100,7 @@ public record Manifest(
     }
 
     /** @param name the file's name for errors */
-    static Manifest decode(byte[] bytes, String name) throws IOException {
+    public static Manifest decode(byte[] bytes, String name) throws IOException {
         String text = new String(bytes, StandardCharsets.UTF_8);
         String first = text.lines().findFirst().orElse("");
         if (first.matches(FORMAT + "\\d+") && !first.equals(FORMAT + VERSION)) {
@@ -152,11 +152,11 @@ public record Manifest(
                 cluster[1], Instant.parse(cluster[2]), Boolean.parseBoolean(cluster[3]), cluster[4], files, logs);
     }
 
-    static String sha256(byte[] bytes) {
+    public static String sha256(byte[] bytes) {
         return HexFormat.of().formatHex(newDigest().digest(bytes));
     }
 
-    static MessageDigest newDigest() {
+    public static MessageDigest newDigest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

@@ -1,4 +1,4 @@
-package io.millrace.cli.backup;
+package io.millrace.backup;
 
 import java.io.IOException;
 import java.util.List;
