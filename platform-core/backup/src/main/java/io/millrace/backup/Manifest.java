@@ -1,45 +1,41 @@
 package io.millrace.backup;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The table of contents of a complete backup. It is a text of one entry per line, which begins with the format's
- * version and ends with the SHA-256 of all lines before.
+ * The table of contents of a generation. It has no time, so that of an idle cluster does not change.
  *
- * @param metadata the SHA-256 of the file with the broker's metadata
+ * @param metadata the broker's metadata
  */
-public record Manifest(
-        String clusterId, Instant time, boolean secured, String metadata, List<File> files, List<Log> logs) {
-
-    private static final String FORMAT = "millrace-backup ";
-    private static final int VERSION = 1;
-    private static final String CHECKSUM = "sha256 ";
+public record Manifest(boolean secured, Blob metadata, List<File> files, List<Log> logs) {
 
     /** @param path relative to the data directory, with slashes */
-    public record File(String path, long size, String sha256) {
+    public record File(String path, long size, String sha256, List<Blob> parts) {
 
         public File {
             require(path, "(plugins|streams)(/(?!\\.\\.?(/|$))[^/\\\\\\n]+)+");
-            require(sha256, "[0-9a-f]{64}");
         }
     }
 
-    /** @param lastCrc the CRC of the last batch, by which the next backup recognizes the log */
+    /**
+     * A partition. Its first chunk may begin before the start offset.
+     *
+     * @param leaderEpoch -1 if it is unknown
+     * @param lastCrc the CRC of the last batch, by which the next backup recognizes the log
+     */
     public record Log(
             String topic,
             String topicId,
             int partition,
+            int leaderEpoch,
             long startOffset,
             long endOffset,
             int lastCrc,
-            List<Chunk> chunks) {
+            List<Chunk> chunks,
+            Optional<Remote> remote) {
 
         public Log {
             require(topic, "[\\w.-]+");
@@ -49,19 +45,26 @@ public record Manifest(
         public long bytes() {
             return chunks.stream().mapToLong(Chunk::bytes).sum();
         }
+
+        Log with(Optional<Remote> other) {
+            return new Log(topic, topicId, partition, leaderEpoch, startOffset, endOffset, lastCrc, chunks, other);
+        }
     }
 
     /**
-     * A file of record batches. Anything after its first {@code bytes} is left from an interrupted backup.
+     * An object of whole record batches. In format 1 it may be longer than {@code bytes}.
      *
      * @param checksum see {@link Batch#extend}
      */
-    public record Chunk(String name, long baseOffset, long nextOffset, long bytes, int checksum) {
+    public record Chunk(String key, long baseOffset, long nextOffset, long bytes, int checksum) {
 
         public Chunk {
-            require(name, "[\\w-]+\\.log");
+            Keys.check(key);
         }
     }
+
+    /** The offsets of a partition that are in remote storage, and the broker's opaque list of their segments. */
+    public record Remote(long startOffset, long endOffset, Blob segments) {}
 
     /** Names become paths, so they must not lead out of their directory. */
     private static void require(String name, String pattern) {
@@ -75,92 +78,81 @@ public record Manifest(
                 + files.stream().mapToLong(File::size).sum();
     }
 
-    public byte[] encode() {
-        StringBuilder text = new StringBuilder(FORMAT + VERSION + "\n");
-        line(text, "cluster", clusterId, time, secured, metadata);
-        files.forEach(file -> line(text, "file", file.sha256, file.size, file.path));
+    Stream<Blob> blobs() {
+        return Stream.of(
+                        Stream.of(metadata),
+                        files.stream().flatMap(file -> file.parts.stream()),
+                        logs.stream().flatMap(log -> log.remote.stream()).map(Remote::segments))
+                .flatMap(blobs -> blobs);
+    }
+
+    List<Line> lines() {
+        List<Line> lines = new ArrayList<>();
+        lines.add(metadata.addTo(new Line("metadata").with("secured", secured)));
+        for (File file : files) {
+            lines.add(new Line("file")
+                    .with("path", file.path)
+                    .with("bytes", file.size)
+                    .with("sha256", file.sha256));
+            file.parts.forEach(part -> lines.add(part.addTo(new Line("part"))));
+        }
         for (Log log : logs) {
-            line(text, "log", log.topic, log.topicId, log.partition, log.startOffset, log.endOffset, log.lastCrc);
-            log.chunks.forEach(chunk ->
-                    line(text, "chunk", chunk.name, chunk.baseOffset, chunk.nextOffset, chunk.bytes, chunk.checksum));
+            lines.add(new Line("log")
+                    .with("topic", log.topic)
+                    .with("topic_id", log.topicId)
+                    .with("partition", log.partition)
+                    .with("leader_epoch", log.leaderEpoch)
+                    .with("start", log.startOffset)
+                    .with("end", log.endOffset)
+                    .with("last_crc", log.lastCrc));
+            log.remote.ifPresent(remote -> lines.add(remote.segments.addTo(
+                    new Line("remote").with("start", remote.startOffset).with("end", remote.endOffset))));
+            log.chunks.forEach(chunk -> lines.add(new Line("chunk")
+                    .with("key", chunk.key)
+                    .with("base", chunk.baseOffset)
+                    .with("next", chunk.nextOffset)
+                    .with("bytes", chunk.bytes)
+                    .with("checksum", chunk.checksum)));
         }
-        return (text + checksumLine(text.toString())).getBytes(StandardCharsets.UTF_8);
+        return lines;
     }
 
-    private static void line(StringBuilder text, String kind, Object... fields) {
-        text.append(kind);
-        for (Object field : fields) {
-            text.append(' ').append(field);
-        }
-        text.append('\n');
-    }
-
-    private static String checksumLine(String text) {
-        return CHECKSUM + sha256(text.getBytes(StandardCharsets.UTF_8)) + "\n";
-    }
-
-    /** @param name the file's name for errors */
-    public static Manifest decode(byte[] bytes, String name) throws IOException {
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        String first = text.lines().findFirst().orElse("");
-        if (first.matches(FORMAT + "\\d+") && !first.equals(FORMAT + VERSION)) {
-            throw new IOException(name + " has backup format " + first.substring(FORMAT.length())
-                    + ", but this release reads only format " + VERSION + "; use the release that wrote it");
-        }
-        String content = text.substring(0, text.lastIndexOf("\n" + CHECKSUM) + 1);
-        if (!text.equals(content + checksumLine(content))) {
-            throw new IOException(name + " is damaged: its checksum does not match; use another backup");
-        }
-        try {
-            return parse(content.lines().skip(1).toList());
-        } catch (RuntimeException e) {
-            throw new IOException(name + " is not a valid manifest: " + e.getMessage(), e);
-        }
-    }
-
-    private static Manifest parse(List<String> lines) {
+    static Manifest of(List<Line> lines) {
         List<File> files = new ArrayList<>();
         List<Log> logs = new ArrayList<>();
-        for (String line : lines.subList(1, lines.size())) {
-            String[] fields = line.split(" ", line.startsWith("file ") ? 4 : -1);
-            switch (fields[0]) {
-                case "file" -> files.add(new File(fields[3], Long.parseLong(fields[2]), fields[1]));
+        for (Line line : lines.subList(1, lines.size())) {
+            switch (line.kind()) {
+                case "file" ->
+                    files.add(
+                            new File(line.text("path"), line.number("bytes"), line.text("sha256"), new ArrayList<>()));
+                case "part" -> files.getLast().parts.add(Blob.of(line));
                 case "log" ->
                     logs.add(new Log(
-                            fields[1],
-                            fields[2],
-                            Integer.parseInt(fields[3]),
-                            Long.parseLong(fields[4]),
-                            Long.parseLong(fields[5]),
-                            Integer.parseInt(fields[6]),
-                            new ArrayList<>()));
+                            line.text("topic"),
+                            line.text("topic_id"),
+                            line.integer("partition"),
+                            line.integer("leader_epoch"),
+                            line.number("start"),
+                            line.number("end"),
+                            line.integer("last_crc"),
+                            new ArrayList<>(),
+                            Optional.empty()));
+                case "remote" ->
+                    logs.add(logs.removeLast()
+                            .with(Optional.of(new Remote(line.number("start"), line.number("end"), Blob.of(line)))));
                 case "chunk" ->
                     logs.getLast()
                             .chunks
                             .add(new Chunk(
-                                    fields[1],
-                                    Long.parseLong(fields[2]),
-                                    Long.parseLong(fields[3]),
-                                    Long.parseLong(fields[4]),
-                                    Integer.parseInt(fields[5])));
-                default -> throw new IllegalArgumentException("unknown entry '" + fields[0] + "'");
+                                    line.text("key"),
+                                    line.number("base"),
+                                    line.number("next"),
+                                    line.number("bytes"),
+                                    line.integer("checksum")));
+                default -> throw line.unknown();
             }
         }
-        String[] cluster = lines.getFirst().split(" ", -1);
-        require(cluster[4], "[0-9a-f]{64}");
-        return new Manifest(
-                cluster[1], Instant.parse(cluster[2]), Boolean.parseBoolean(cluster[3]), cluster[4], files, logs);
-    }
-
-    public static String sha256(byte[] bytes) {
-        return HexFormat.of().formatHex(newDigest().digest(bytes));
-    }
-
-    public static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        Line first = lines.getFirst();
+        return new Manifest(Boolean.parseBoolean(first.text("secured")), Blob.of(first), files, logs);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.backup;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** The running cluster that a backup copies. Thread-safe. */
 public interface Source {
@@ -22,9 +23,25 @@ public interface Source {
             boolean secured,
             byte[] metadata,
             List<Partition> partitions,
-            List<Manifest.File> files) {}
+            List<File> files) {}
 
-    record Partition(int node, String topic, String topicId, int index, long startOffset, long endOffset, long bytes) {}
+    /** @param path relative to the data directory, with slashes */
+    record File(String path, long size, String sha256) {}
+
+    /** @param startOffset the first offset to copy */
+    record Partition(
+            int node,
+            String topic,
+            String topicId,
+            int index,
+            int leaderEpoch,
+            long startOffset,
+            long endOffset,
+            long bytes,
+            Optional<Remote> remote) {}
+
+    /** See {@link Manifest.Remote}. */
+    record Remote(long startOffset, long endOffset, byte[] segments) {}
 
     Snapshot snapshot() throws IOException;
 

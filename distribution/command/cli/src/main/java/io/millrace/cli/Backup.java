@@ -1,19 +1,32 @@
 package io.millrace.cli;
 
-import io.millrace.backup.Manifest;
-import io.millrace.cli.backup.BackupDirectory;
-import io.millrace.cli.backup.BackupRun;
+import io.millrace.api.objects.ObjectStore;
+import io.millrace.api.objects.ObjectStores;
+import io.millrace.backup.BackupRun;
+import io.millrace.backup.Catalog;
+import io.millrace.backup.Generation;
+import io.millrace.backup.Repository;
+import io.millrace.backup.Retention;
+import io.millrace.backup.Source;
+import io.millrace.cli.backup.DirectoryLock;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "backup",
@@ -21,17 +34,28 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Back up a running node or cluster.",
-            "A later backup to the same directory copies only what is new, and replaces the previous one when it is"
-                    + " complete."
+            "A later backup to the same place copies only what is new. It replaces the previous one when it is"
+                    + " complete, unless --keep has been given."
         })
 final class Backup implements Callable<Integer> {
 
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(2);
+    private static final int THREADS = 4;
 
-    @Parameters(paramLabel = "DIR", description = "A new or empty directory, or one with a backup of this cluster.")
-    private Path path;
+    @Mixin
+    private BackupLocation location;
 
-    @Option(names = "--verify", description = "Only check all checksums of the backup in DIR. Needs no running node.")
+    @Option(
+            names = "--keep",
+            paramLabel = "PERIOD",
+            description = "Keep older generations this long, such as 30d or 12h; 0 keeps only the newest. The backup"
+                    + " remembers it for later runs.")
+    private String keep;
+
+    @Option(names = "--list", description = "Only list the generations. Needs no running node.")
+    private boolean list;
+
+    @Option(names = "--verify", description = "Only check all checksums of all generations. Needs no running node.")
     private boolean verify;
 
     @Mixin
@@ -40,32 +64,89 @@ final class Backup implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Spec
+    private CommandSpec spec;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BackupDirectory directory = new BackupDirectory(path.toAbsolutePath().normalize());
-        if (verify) {
-            Manifest manifest = directory.verify();
-            return output.printResult("The backup is intact: " + describe(manifest), fields(manifest));
+        if ((list && verify) || ((list || verify) && keep != null)) {
+            throw new ParameterException(spec.commandLine(), "give only one of --keep, --list and --verify");
         }
-        BackupRun run =
-                new BackupRun(directory, new RestBackupSource(target.rest()), RETRY_BACKOFF, System.err::println);
-        Manifest manifest = run.run();
-        Map<String, Object> fields = fields(manifest);
-        fields.put("copied_bytes", run.copiedBytes());
-        return output.printResult("Backed up " + describe(manifest) + "; copied " + size(run.copiedBytes()), fields);
+        if (!list && !verify) {
+            return backUp();
+        }
+        try (ObjectStore store = location.openExisting()) {
+            Repository repository = location.repository(store);
+            if (list) {
+                return list(repository.catalog());
+            }
+            Catalog catalog = repository.verify();
+            return print("The backup is intact: ", catalog, "", Map.of());
+        }
     }
 
-    static String describe(Manifest manifest) {
-        return "cluster " + manifest.clusterId() + " as of " + manifest.time() + ", "
-                + manifest.logs().size() + " partitions, " + size(manifest.bytes());
+    private int backUp() throws IOException, InterruptedException {
+        BackupRun.Options options = new BackupRun.Options(
+                period(), false, THREADS, RETRY_BACKOFF, InstantSource.system(), System.err::println);
+        Source source = new RestBackupSource(target.rest());
+        try (ObjectStore store = location.open()) {
+            Repository repository = location.repository(store);
+            Optional<Path> directory = BackupLocation.directory(store);
+            if (directory.isEmpty()) {
+                ObjectStores.check(store);
+            }
+            try (Closeable _ = directory.isPresent() ? DirectoryLock.acquire(directory.orElseThrow()) : null) {
+                BackupRun.Result result = new BackupRun(repository, source, options).run();
+                result.cleanupFailure().ifPresent(failure -> System.err.println("warning: " + failure));
+                long copied = result.copiedBytes();
+                return print(
+                        "Backed up ", result.catalog(), "; copied " + size(copied), Map.of("copied_bytes", copied));
+            }
+        }
     }
 
-    static Map<String, Object> fields(Manifest manifest) {
+    private Optional<Duration> period() {
+        try {
+            return Optional.ofNullable(keep).map(Retention::parse);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--keep " + e.getMessage());
+        }
+    }
+
+    private int print(String before, Catalog catalog, String after, Map<String, Object> more) {
+        Generation newest = catalog.generations().getLast();
+        String message = before + describe(newest) + after;
+        Map<String, Object> fields = fields(newest);
+        fields.putAll(more);
+        if (catalog.keep().isPositive()) {
+            fields.put("generations", catalog.generations().size());
+            fields.put("keep", Retention.format(catalog.keep()));
+            message += "\nGenerations: " + catalog.generations().size() + ", the first as of "
+                    + catalog.generations().getFirst().time() + "; kept for " + Retention.format(catalog.keep());
+        }
+        return output.printResult(message, fields);
+    }
+
+    private int list(Catalog catalog) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        for (Generation generation : catalog.generations()) {
+            rows.add(fields(generation));
+            rows.getLast().put("unchanged_until", generation.confirmed());
+        }
+        return output.printTable(rows, "time", "unchanged_until", "cluster_id", "partitions", "bytes");
+    }
+
+    static String describe(Generation generation) {
+        return "cluster " + generation.clusterId() + " as of " + generation.time() + ", " + generation.partitions()
+                + " partitions, " + size(generation.bytes());
+    }
+
+    static Map<String, Object> fields(Generation generation) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("cluster_id", manifest.clusterId());
-        fields.put("time", manifest.time());
-        fields.put("partitions", manifest.logs().size());
-        fields.put("bytes", manifest.bytes());
+        fields.put("cluster_id", generation.clusterId());
+        fields.put("time", generation.time());
+        fields.put("partitions", generation.partitions());
+        fields.put("bytes", generation.bytes());
         return fields;
     }
 

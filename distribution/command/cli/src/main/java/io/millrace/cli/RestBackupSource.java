@@ -1,12 +1,12 @@
 package io.millrace.cli;
 
-import io.millrace.backup.Manifest;
 import io.millrace.backup.Source;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads snapshots through a node's {@code /backups} routes. */
 record RestBackupSource(Rest rest) implements Source {
@@ -22,14 +22,16 @@ record RestBackupSource(Rest rest) implements Source {
                         text(each, "topic"),
                         text(each, "topic_id"),
                         number(each, "partition").intValue(),
+                        number(each, "leader_epoch").intValue(),
                         number(each, "start_offset").longValue(),
                         number(each, "end_offset").longValue(),
-                        number(each, "bytes").longValue()));
+                        number(each, "bytes").longValue(),
+                        Optional.empty()));
             }
         });
-        List<Manifest.File> files = new ArrayList<>();
+        List<File> files = new ArrayList<>();
         for (Object file : (List<?>) json.get("files")) {
-            files.add(new Manifest.File(text(file, "path"), number(file, "size").longValue(), text(file, "sha256")));
+            files.add(new File(text(file, "path"), number(file, "size").longValue(), text(file, "sha256")));
         }
         return new Snapshot(
                 text(json, "id"),

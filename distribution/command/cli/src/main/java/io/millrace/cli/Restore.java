@@ -1,18 +1,22 @@
 package io.millrace.cli;
 
+import io.millrace.api.objects.ObjectStore;
+import io.millrace.backup.Generation;
 import io.millrace.backup.Manifest;
-import io.millrace.cli.backup.BackupDirectory;
+import io.millrace.backup.Repository;
+import io.millrace.cli.backup.BackupTime;
 import io.millrace.cli.backup.RestoreRun;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
@@ -30,8 +34,21 @@ final class Restore implements Callable<Integer> {
                     + " the node deletes those that are older than their topic's retention.ms. To keep them, add"
                     + " --set log.retention.check.interval.ms=86400000, and raise retention.ms within that day.";
 
-    @Parameters(paramLabel = "DIR", description = "The directory of the backup.")
-    private Path path;
+    @Mixin
+    private BackupLocation location;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description =
+                    "Restore the last generation up to this time, such as '2026-12-27 09:00Z' (default: the newest).")
+    private String at;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "ID",
+            description = "Whose generation to restore, if a cluster and its restored copy both write to the backup.")
+    private String cluster;
 
     @Option(
             names = "--data",
@@ -57,8 +74,20 @@ final class Restore implements Callable<Integer> {
         if (nodeId < 0) {
             throw new IOException("--node-id " + nodeId + " is negative; node ids begin at 0");
         }
-        BackupDirectory backup = new BackupDirectory(path.toAbsolutePath().normalize());
-        Manifest manifest = backup.manifest();
+        Optional<Instant> time = Optional.ofNullable(at).map(BackupTime::parse);
+        try (ObjectStore store = location.openExisting()) {
+            Repository backup = location.repository(store);
+            Generation generation = backup.catalog().select(time, Optional.ofNullable(cluster));
+            try {
+                return restore(backup, generation);
+            } catch (IOException e) {
+                throw backup.explain(e, generation);
+            }
+        }
+    }
+
+    private int restore(Repository backup, Generation generation) throws IOException {
+        Manifest manifest = backup.manifest(generation);
         Path target = Target.folder(data);
         List<Path> directories = logDirs.stream()
                 .map(directory -> directory.toAbsolutePath().normalize())
@@ -69,10 +98,11 @@ final class Restore implements Callable<Integer> {
                         manifest,
                         (metadata, used, offsets) -> complete(
                                 target.resolve("broker"), nodeId, metadata, used, offsets, manifest.secured()));
-        Map<String, Object> fields = Backup.fields(manifest);
+        Map<String, Object> fields = Backup.fields(generation);
         fields.put("new_cluster_id", clusterId);
         return output.printResult(
-                "Restored " + Backup.describe(manifest) + "\nStart node " + nodeId + " of the new cluster " + clusterId
+                "Restored " + Backup.describe(generation) + "\nStart node " + nodeId + " of the new cluster "
+                        + clusterId
                         + " with: millrace start --data " + target
                         + (directories.isEmpty()
                                 ? ""

@@ -27,13 +27,14 @@ class BundlesTest {
     @Test
     void whatStartsTheFrameworkUsesOfBundlesWhatReadsTextAndLocksFilesOnly() {
         assertThat(strangers("io.millrace.launcher", List.of("api.text", "api.lock"))).isEmpty();
-        assertThat(strangers("io.millrace.cli", List.of("launcher", "api.text", "admin"))).isEmpty();
+        assertThat(strangers("io.millrace.cli", List.of("launcher", "api.text", "api.objects", "admin", "backup"))).isEmpty();
     }
 
     @Test
     void embeddedLibrariesUseNoBundleButTheApi() {
         assertThat(strangers("io.millrace.table", List.of("api"))).isEmpty();
         assertThat(strangers("io.millrace.admin", List.of())).isEmpty();
+        assertThat(strangers("io.millrace.backup", List.of("api"))).isEmpty();
     }
 
     @Test

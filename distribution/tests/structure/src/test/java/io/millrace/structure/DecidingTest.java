@@ -30,6 +30,7 @@ class DecidingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {
+        "io.millrace.backup.Retention",
         "io.millrace.broker.group.GroupShard",
         "io.millrace.broker.share.queue.SharePartition",
         "io.millrace.broker.share.state.ShareStateShard",

@@ -1,10 +1,10 @@
 package io.millrace.cli.backup;
 
 import io.millrace.backup.Manifest;
+import io.millrace.backup.Repository;
 import io.millrace.launcher.Instance;
 import io.millrace.launcher.PrivateFiles;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -26,10 +26,11 @@ import java.util.stream.Stream;
  *
  * @param logDirs empty for the default one in the data directory
  */
-public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) {
+public record RestoreRun(Repository backup, Path data, List<Path> logDirs) {
 
     private static final String MARKER = Instance.RESTORE_MARKER;
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final long SEGMENT_BYTES = 64 << 20;
 
     /** Writes the broker's own files. */
     public interface Broker {
@@ -85,12 +86,11 @@ public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) 
     private String restore(Manifest manifest, Broker broker) throws IOException {
         // The data directory may be a volume whose mode cannot be changed.
         PrivateFiles.createDirectory(data.resolve("broker"));
-        ByteArrayOutputStream metadata = new ByteArrayOutputStream();
-        backup.copyFile(manifest.metadata(), "the metadata", metadata);
+        byte[] metadata = backup.read(manifest.metadata(), "the metadata");
         for (Manifest.File file : manifest.files()) {
             Path target = data.resolve(file.path());
             PrivateFiles.createDirectory(target.getParent());
-            write(target, out -> backup.copyFile(file.sha256(), file.path(), out));
+            write(target, out -> backup.copy(file, out));
             for (Path parent = target.getParent(); !parent.equals(data); parent = parent.getParent()) {
                 Directories.sync(parent);
             }
@@ -110,12 +110,16 @@ public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) 
             restoreSegments(log, directory);
             offsets.put(directory, List.of(log.startOffset(), log.endOffset()));
         }
-        return broker.complete(metadata.toByteArray(), new ArrayList<>(bytesByLogDir.keySet()), offsets);
+        return broker.complete(metadata, new ArrayList<>(bytesByLogDir.keySet()), offsets);
     }
 
     private void restoreSegments(Manifest.Log log, Path directory) throws IOException {
-        for (Manifest.Chunk chunk : log.chunks()) {
-            write(segment(directory, chunk.baseOffset()), out -> backup.copyChunk(log, chunk, out));
+        for (List<Manifest.Chunk> chunks : segments(log)) {
+            write(segment(directory, chunks.getFirst().baseOffset()), out -> {
+                for (Manifest.Chunk chunk : chunks) {
+                    out.write(backup.read(log, chunk));
+                }
+            });
         }
         // A log starts no earlier than its first segment, also if compaction has removed the first records.
         long first = log.chunks().isEmpty()
@@ -124,6 +128,22 @@ public record RestoreRun(BackupDirectory backup, Path data, List<Path> logDirs) 
         if (log.startOffset() < first) {
             Files.createFile(segment(directory, log.startOffset()));
         }
+    }
+
+    /** Groups the chunks. A segment's index has offsets relative to its base. */
+    private static List<List<Manifest.Chunk>> segments(Manifest.Log log) {
+        List<List<Manifest.Chunk>> segments = new ArrayList<>();
+        long bytes = SEGMENT_BYTES;
+        for (Manifest.Chunk chunk : log.chunks()) {
+            if (bytes >= SEGMENT_BYTES
+                    || chunk.nextOffset() - segments.getLast().getFirst().baseOffset() >= Integer.MAX_VALUE) {
+                segments.add(new ArrayList<>());
+                bytes = 0;
+            }
+            segments.getLast().add(chunk);
+            bytes += chunk.bytes();
+        }
+        return segments;
     }
 
     private static Path segment(Path directory, long baseOffset) {

@@ -1,2 +1,2 @@
-/** The format of a backup directory, and how it is written and restored. */
+/** Locks a backup directory, and writes a data directory from a backup. */
 package io.millrace.cli.backup;

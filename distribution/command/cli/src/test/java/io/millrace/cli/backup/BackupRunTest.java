@@ -3,18 +3,25 @@ package io.millrace.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.objects.ObjectStores;
+import io.millrace.backup.BackupRun;
 import io.millrace.backup.Manifest;
+import io.millrace.backup.Repository;
 import io.millrace.backup.Source;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -31,6 +38,7 @@ class BackupRunTest {
     /** One partition with a batch per record, and one job. */
     private static final class OneLog implements Source {
         static final byte[] JOB = "{}".getBytes(StandardCharsets.UTF_8);
+        static final String JOB_SHA256 = "44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a";
 
         final NavigableMap<Long, byte[]> batches = new TreeMap<>();
         String clusterId = "cluster";
@@ -56,8 +64,8 @@ class BackupRunTest {
                     clusterId,
                     false,
                     new byte[] {1},
-                    List.of(new Partition(1, "orders", "topic-id", 0, start, end, 1_000)),
-                    List.of(new Manifest.File("streams/jobs/a job.json", JOB.length, Manifest.sha256(JOB))));
+                    List.of(new Partition(1, "orders", "topic-id", 0, 0, start, end, 1_000_000, Optional.empty())),
+                    List.of(new File("streams/jobs/a job.json", JOB.length, JOB_SHA256)));
         }
 
         @Override
@@ -88,18 +96,30 @@ class BackupRunTest {
 
     private final OneLog log = new OneLog();
 
-    private BackupDirectory directory() {
-        return new BackupDirectory(temp.resolve("backup"));
+    private Path directory() {
+        return temp.resolve("backup");
+    }
+
+    private Repository repository() throws IOException {
+        return new Repository(ObjectStores.open(directory().toString(), Map.of()), Optional.empty());
     }
 
     private long backUp() throws Exception {
-        BackupRun run = new BackupRun(directory(), log, Duration.ZERO, _ -> {});
-        run.run();
-        return run.copiedBytes();
+        BackupRun.Options options =
+                new BackupRun.Options(Optional.empty(), false, 1, Duration.ZERO, InstantSource.system(), _ -> {});
+        try (Closeable _ = DirectoryLock.acquire(directory())) {
+            return new BackupRun(repository(), log, options).run().copiedBytes();
+        }
     }
 
     private void restoreTo(Path data) throws IOException {
-        new RestoreRun(directory(), data, List.of()).run(directory().manifest(), (_, _, _) -> "new");
+        Repository backup = repository();
+        Manifest manifest = backup.manifest(backup.catalog().generations().getLast());
+        new RestoreRun(backup, data, List.of()).run(manifest, (_, _, _) -> "new");
+    }
+
+    private List<Path> objects() throws IOException {
+        return filesIn(directory().resolve("objects"));
     }
 
     private List<String> restored() throws IOException {
@@ -132,6 +152,17 @@ class BackupRunTest {
     }
 
     @Test
+    void manyRunsRestoreAsOneSegment() throws Exception {
+        for (int run = 0; run < 12; run++) {
+            log.append("a");
+            backUp();
+        }
+        restoreTo(temp.resolve("data"));
+        assertThat(filesIn(temp.resolve("data/broker/logs/orders-0"))).hasSize(1);
+        assertThat(restored()).hasSize(12).startsWith("0a").endsWith("11a");
+    }
+
+    @Test
     void aKeyWhoseTombstoneWasCompactedAwayBetweenTwoBackupsDoesNotReturn() throws Exception {
         log.append("deleted", "kept");
         backUp();
@@ -139,7 +170,7 @@ class BackupRunTest {
         log.batches.keySet().removeAll(List.of(0L, 2L));
         backUp();
         assertThat(restored()).containsExactly("1kept", "3last");
-        assertThat(filesIn(directory().logs())).hasSize(1);
+        assertThat(objects()).as("metadata, job, manifest and one chunk").hasSize(4);
     }
 
     @Test
@@ -169,18 +200,16 @@ class BackupRunTest {
         if (hasPrevious) {
             backUp();
         }
-        log.append("x".repeat(100_000), "c");
+        log.append("x".repeat(9 << 20), "c", "d");
         log.failure = new IOException("No space left on device");
-        for (long offset : new long[] {2, 0}) {
+        for (long offset : new long[] {3, 0}) {
             log.failAt = offset;
             assertThatThrownBy(this::backUp).hasMessage("No space left on device");
+            assertThat(objects().stream().anyMatch(file -> file.toFile().length() > 9 << 20))
+                    .isEqualTo(offset == 3);
         }
-        assertThat(filesIn(directory().logs()).stream()
-                        .mapToLong(file -> file.toFile().length())
-                        .sum())
-                .isEqualTo(hasPrevious ? log.batches.get(0L).length : 0);
         backUp();
-        assertThat(restored()).hasSize(3);
+        assertThat(restored()).hasSize(4);
     }
 
     @Test
@@ -192,7 +221,6 @@ class BackupRunTest {
         log.failAt = 2;
         log.failure = new IOException("killed");
         assertThatThrownBy(this::backUp).hasMessage("killed");
-        assertThat(Files.size(filesIn(directory().logs()).getFirst())).isGreaterThan(large.length());
         assertThat(restored()).containsExactly("0a");
 
         log.failAt = 2;
@@ -214,16 +242,16 @@ class BackupRunTest {
     void everyChangedByteAndEveryMissingFileIsRefusedByName() throws Exception {
         log.append("a", "b");
         backUp();
-        List<Path> files = new ArrayList<>(filesIn(directory().path()));
-        files.remove(directory().lockFile());
-        assertThat(files).hasSize(4);
+        List<Path> files = new ArrayList<>(objects());
+        files.add(directory().resolve("manifest"));
+        assertThat(files).hasSize(5);
         for (Path file : files) {
             byte[] intact = Files.readAllBytes(file);
             for (int i = 0; i < intact.length; i++) {
                 byte[] changed = intact.clone();
                 changed[i] ^= 1;
                 Files.write(file, changed);
-                assertThatThrownBy(directory()::verify, "byte %d", i).hasMessageContaining(file.toString());
+                assertThatThrownBy(repository()::verify, "byte %d", i).hasMessageContaining(file.toString());
             }
             Files.delete(file);
             Path data = Files.createTempDirectory(temp, "data");
@@ -235,7 +263,7 @@ class BackupRunTest {
 
     @Test
     void foreignDirectoriesAreRefusedAndLeftAlone() throws Exception {
-        Path notes = Files.writeString(Files.createDirectory(directory().path()).resolve("notes"), "mine");
+        Path notes = Files.writeString(Files.createDirectory(directory()).resolve("notes"), "mine");
         assertThatThrownBy(this::backUp).hasMessageContaining("is not empty and does not contain a backup");
         Files.delete(notes);
         backUp();
@@ -243,13 +271,13 @@ class BackupRunTest {
         log.clusterId = "other";
         assertThatThrownBy(this::backUp)
                 .hasMessageContaining("has a backup of cluster cluster, but this is cluster other");
-        directory().verify();
+        repository().verify();
     }
 
     @Test
     void aManifestCannotNameAFileOutsideTheDataDirectory() {
         for (String path : List.of("plugins/../../x", "/etc/x", "broker/secured", "streams/..")) {
-            assertThatThrownBy(() -> new Manifest.File(path, 0, "0".repeat(64)))
+            assertThatThrownBy(() -> new Manifest.File(path, 0, "0".repeat(64), List.of()))
                     .hasMessageContaining("not a valid name");
         }
     }

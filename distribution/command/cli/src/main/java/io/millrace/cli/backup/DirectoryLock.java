@@ -1,0 +1,30 @@
+package io.millrace.cli.backup;
+
+import io.millrace.backup.Repository;
+import io.millrace.launcher.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Keeps other commands out of a backup directory. Those of format 1 know no other protection against each other. */
+public final class DirectoryLock {
+
+    private DirectoryLock() {}
+
+    /** Creates the directory if it is missing. */
+    public static Closeable acquire(Path directory) throws IOException {
+        Path file = directory.resolve(Repository.LOCK_FILE);
+        if (!Directories.isEmpty(directory) && !Files.exists(file) && !Files.exists(directory.resolve(".millrace"))) {
+            throw new IOException(directory + " is not empty and does not contain a backup; choose another directory");
+        }
+        PrivateFiles.createDirectory(directory);
+        FileChannel channel = PrivateFiles.open(file);
+        if (channel.tryLock() == null) {
+            channel.close();
+            throw new IOException("another backup is writing to " + directory + "; wait until it has ended");
+        }
+        return channel;
+    }
+}
