@@ -3,6 +3,7 @@ package io.millrace.broker.fetch;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Committed;
 import io.millrace.broker.log.PartitionLog.EpochEnd;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
 import io.millrace.broker.metadata.TopicImage;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
@@ -56,6 +58,10 @@ final class FetchedPartition implements Runnable {
     private int preferredReplica = -1;
     private RuntimeException refused;
     private PartitionData found;
+    /** Why the last read got nothing from the remote store; else null. */
+    private RemoteReadException missing;
+    /** Releases what was found if that is a slice of remote records; else null. */
+    private Runnable release;
     private long limit;
     private long sentHighWatermark = -1;
     private long sentStartOffset = -1;
@@ -150,10 +156,16 @@ final class FetchedPartition implements Runnable {
      * @return bytes found
      */
     int read(int left, boolean first, boolean committed) {
+        missing = null;
+        if (release != null) {
+            release.run();
+            release = null;
+        }
         int bytes = look(left, first, committed);
         // After the read: a former leader may have truncated its log, and the consumer would take its offset for out of range.
         if (refused == null && !isStillLed.getAsBoolean()) {
             found = failure(new NotLeaderOrFollowerException(partition + ": the leader or the leader epoch has changed"));
+            missing = null;
             session.outdated();
             bytes = 0;
         }
@@ -167,6 +179,16 @@ final class FetchedPartition implements Runnable {
                 throw refused;
             }
             return readLog(left, first, committed);
+        } catch (RemoteReadException notAtHand) {
+            missing = notAtHand;
+            if (!notAtHand.isLoading()) {
+                found.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+            }
+            return 0;
+        } catch (OffsetOutOfRangeException outside) {
+            // A follower's start may move at any time, and the leader may still have the offset.
+            found = failure(isFollowed ? new NotLeaderOrFollowerException(outside.getMessage()) : outside);
+            return 0;
         } catch (RuntimeException failed) {
             if (!(failed instanceof ApiException)) {
                 LOG.error("{} cannot be read at offset {}", this, asked.fetchOffset(), failed);
@@ -181,8 +203,9 @@ final class FetchedPartition implements Runnable {
         long stable = log.lastStableOffset();
         long high = log.highWatermark();
         limit = committed ? stable : high;
+        long start = log.knownStartOffset();
         found = new PartitionData().setPartitionIndex(asked.partition()).setHighWatermark(high).setLastStableOffset(stable)
-                .setLogStartOffset(log.startOffset()).setRecords(MemoryRecords.EMPTY).setAbortedTransactions(committed ? List.of() : null);
+                .setLogStartOffset(isFollowed && log.config().tiered() ? -1 : start).setRecords(MemoryRecords.EMPTY).setAbortedTransactions(committed ? List.of() : null);
         if (preferredReplica >= 0) {
             found.setPreferredReadReplica(preferredReplica);
             return 0;
@@ -191,7 +214,7 @@ final class FetchedPartition implements Runnable {
         if (isFollowed && offset > log.endOffset()) {
             throw new OffsetNotAvailableException(partition + ": this follower does not have offset " + offset + " yet");
         }
-        if (isFollowed && offset < log.startOffset()) {
+        if (isFollowed && offset < start) {
             throw new NotLeaderOrFollowerException(partition + ": this follower no longer has offset " + offset);
         }
         if (asked.lastFetchedEpoch() >= 0) {
@@ -201,8 +224,8 @@ final class FetchedPartition implements Runnable {
                 return 0;
             }
         }
-        if (offset > log.endOffset() || offset < log.startOffset()) {
-            throw new OffsetOutOfRangeException(log.topicPartition() + " has offsets " + log.startOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
+        if (offset > log.endOffset() || offset < start) {
+            throw new OffsetOutOfRangeException(log.topicPartition() + " has offsets " + start + " to " + log.endOffset() + "; out of range: offset " + offset);
         }
         int most = Math.min(left, asked.partitionMaxBytes());
         if (offset >= limit || most <= 0 && !first) {
@@ -214,7 +237,16 @@ final class FetchedPartition implements Runnable {
             Committed read = log.readCommitted(offset, Math.max(0, most), limit, first);
             found.setRecords(read.records()).setAbortedTransactions(read.aborted());
         }
+        if (offset < log.local().startOffset()) {
+            PartitionLog source = log;
+            Records slice = (Records) found.records();
+            release = () -> source.release(slice);
+        }
         return found.records().sizeInBytes();
+    }
+
+    boolean hasRemoteSlice() {
+        return release != null;
     }
 
     private EpochEndOffset diverging() {
@@ -226,7 +258,7 @@ final class FetchedPartition implements Runnable {
     private PartitionData failure(RuntimeException failed) {
         PartitionData data = FetchResponse.partitionResponse(asked.partition(), Errors.forException(failed));
         if (log != null && failed instanceof OffsetOutOfRangeException) {
-            data.setHighWatermark(log.highWatermark()).setLogStartOffset(log.startOffset()).setLastStableOffset(log.lastStableOffset());
+            data.setHighWatermark(log.highWatermark()).setLogStartOffset(log.knownStartOffset()).setLastStableOffset(log.lastStableOffset());
         }
         return data;
     }
@@ -236,9 +268,12 @@ final class FetchedPartition implements Runnable {
         return found;
     }
 
-    /** An error, another history than the client's or a nearer replica, which it must hear of at once. */
+    /**
+     * An error, another history than the client's or a nearer replica, which it must hear of at once. An error of the remote store waits for the
+     * response, because some clients would retry without a pause.
+     */
     boolean isUrgent() {
-        return found.errorCode() != Errors.NONE.code() || found.divergingEpoch().epoch() >= 0 || found.preferredReadReplica() >= 0;
+        return found.errorCode() != Errors.NONE.code() && missing == null || found.divergingEpoch().epoch() >= 0 || found.preferredReadReplica() >= 0;
     }
 
     /** Whether the client should know better where the leader is. */
@@ -255,20 +290,23 @@ final class FetchedPartition implements Runnable {
 
     /** Whether what was found tells the client anything it has not been told. */
     boolean isNews() {
-        return isUrgent() || found.records().sizeInBytes() > 0 || found.highWatermark() != sentHighWatermark || found.logStartOffset() != sentStartOffset;
+        return isUrgent() || found.errorCode() != Errors.NONE.code() || found.records().sizeInBytes() > 0 || found.highWatermark() != sentHighWatermark || found.logStartOffset() != sentStartOffset;
     }
 
-    /** What was found is on its way. */
-    void sent() {
+    /** What was found is on its way. @return what to run when it has left, or null */
+    Runnable sent() {
         // After an error the client is told that there is none any more.
         sentHighWatermark = found.errorCode() == Errors.NONE.code() ? found.highWatermark() : -1;
         sentStartOffset = found.logStartOffset();
         found = null;
+        Runnable afterwards = release;
+        release = null;
+        return afterwards;
     }
 
     /** Whether there was nothing left to read, so that it need not be looked at until its log moves. */
     boolean isRead() {
-        return !isUrgent() && asked.fetchOffset() >= limit;
+        return !isUrgent() && missing == null && asked.fetchOffset() >= limit;
     }
 
     /** Whether there was nothing to tell of it in two looks one after the other. */
@@ -284,7 +322,8 @@ final class FetchedPartition implements Runnable {
         if (armed.compareAndSet(null, log)) {
             log.addListener(this);
         }
-        return limit != (committed ? log.lastStableOffset() : log.highWatermark()) || log.startOffset() > asked.fetchOffset();
+        return limit != (committed ? log.lastStableOffset() : log.highWatermark()) || log.knownStartOffset() > asked.fetchOffset()
+                || missing != null && missing.isRetryDue();
     }
 
     void disarm() {

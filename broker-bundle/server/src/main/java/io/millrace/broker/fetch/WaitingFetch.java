@@ -46,6 +46,8 @@ final class WaitingFetch implements Answer {
     private RuntimeException failure;
     private long waitsSince;
     private long waited;
+    /** Releases the response's slices of remote records; null if it has none. */
+    private List<Runnable> releases;
     /** Set while nobody is at it. */
     private final AtomicReference<Runnable> ready = new AtomicReference<>();
     private volatile Thread thread;
@@ -216,7 +218,8 @@ final class WaitingFetch implements Answer {
             int size = partition.read(left, bytes == 0, committed);
             left -= size;
             bytes += size;
-            urgent |= partition.isUrgent();
+            // A remote slice ends with its chunk, and would not grow by waiting.
+            urgent |= partition.isUrgent() || partition.hasRemoteSlice();
         }
         return urgent || bytes >= request.minBytes();
     }
@@ -270,7 +273,11 @@ final class WaitingFetch implements Answer {
             if (partition.found().records().sizeInBytes() > 0) {
                 session.rotate(partition);
             }
-            partition.sent();
+            Runnable release = partition.sent();
+            if (release != null) {
+                releases = releases == null ? new ArrayList<>() : releases;
+                releases.add(release);
+            }
         }
         return FetchResponse.of(response);
     }
@@ -280,6 +287,13 @@ final class WaitingFetch implements Answer {
             fetch.traffic().fetchFailed(partition.knownTopic());
         } else {
             fetch.traffic().fetched(partition.knownTopic(), partition.found().records().sizeInBytes());
+        }
+    }
+
+    @Override
+    public void sent() {
+        if (releases != null) {
+            releases.forEach(Runnable::run);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.broker.handler;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
 import io.millrace.broker.request.Answer;
@@ -10,6 +11,7 @@ import io.millrace.broker.request.Isolation;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -55,6 +57,7 @@ final class ListOffsets implements Handler {
         // Searching by time reads the disk: not in the way of the connection's next requests.
         return () -> {
             ListOffsetsResponseData response = new ListOffsetsResponseData();
+            OffsetLookups lookups = new OffsetLookups();
             for (ListOffsetsTopic topic : request.topics()) {
                 ListOffsetsTopicResponse found = new ListOffsetsTopicResponse().setName(topic.name());
                 Set<TopicPartition> answered = new HashSet<>();
@@ -63,10 +66,11 @@ final class ListOffsets implements Handler {
                     if (!answered.add(partition)) {
                         continue;
                     }
-                    found.partitions().add(find(call, partition, asked, committed, duplicates.contains(partition)));
+                    found.partitions().add(lookups.add(() -> find(call, partition, asked, committed, duplicates.contains(partition)), asked.partitionIndex()));
                 }
                 response.topics().add(found);
             }
+            lookups.awaitRemote(request.data().timeoutMs());
             return new ListOffsetsResponse(response);
         };
     }
@@ -91,6 +95,8 @@ final class ListOffsets implements Handler {
             find(led, asked.timestamp(), committed, found);
             // Versions that cannot carry it refuse to be written with it.
             return call.version() < FIRST_WITH_EPOCH ? found.setLeaderEpoch(ListOffsetsResponse.UNKNOWN_EPOCH) : found;
+        } catch (RemoteReadException notAtHand) {
+            throw notAtHand;
         } catch (RuntimeException refused) {
             return found.setErrorCode(Failure.of(call, partition, refused).code());
         }
@@ -103,17 +109,23 @@ final class ListOffsets implements Handler {
             return found.setOffset(end).setLeaderEpoch(led.leaderEpoch());
         }
         if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-            long start = log.startOffset();
-            int epoch = start == log.endOffset() ? led.leaderEpoch() : log.epochAt(start);
-            return found.setOffset(start).setLeaderEpoch(epoch < 0 ? led.leaderEpoch() : epoch);
+            return at(led, timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP ? log.startOffset() : log.local().startOffset(), found);
         }
         if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
-            // Nothing is ever moved to another tier.
-            return found;
+            OptionalLong tieredEnd = log.tieredEndOffset();
+            if (tieredEnd.isPresent() && timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+                return at(led, Math.max(tieredEnd.getAsLong(), log.startOffset()), found);
+            }
+            return tieredEnd.orElse(-1) < 0 ? found : at(led, tieredEnd.getAsLong() - 1, found);
         }
         Optional<TimestampAndOffset> record = timestamp == ListOffsetsRequest.MAX_TIMESTAMP ? log.maxTimestamp() : log.offsetForTimestamp(timestamp, end);
         return record.filter(there -> there.offset >= 0 && there.offset < end)
                 .map(there -> found.setTimestamp(there.timestamp).setOffset(there.offset).setLeaderEpoch(there.leaderEpoch.orElse(ListOffsetsResponse.UNKNOWN_EPOCH)))
                 .orElse(found);
+    }
+
+    private static ListOffsetsPartitionResponse at(LedPartition led, long offset, ListOffsetsPartitionResponse found) {
+        int epoch = offset == led.log().endOffset() ? led.leaderEpoch() : led.log().epochAt(offset);
+        return found.setOffset(offset).setLeaderEpoch(epoch < 0 ? led.leaderEpoch() : epoch);
     }
 }

@@ -223,12 +223,12 @@ final class Produce implements Handler {
         } catch (RefusedRecordsException refused) {
             part.fail(call, refused.error());
             part.refused = refused.records();
-            part.startOffset = part.led.log().startOffset();
+            part.startOffset = part.led.log().knownStartOffset();
         } catch (RecordTooLargeException | RecordBatchTooLargeException | CorruptRecordException | KafkaStorageException refused) {
             part.fail(call, refused);
         } catch (RuntimeException refused) {
             part.fail(call, refused);
-            part.startOffset = part.led.log().startOffset();
+            part.startOffset = part.led.log().knownStartOffset();
         } finally {
             part.records = null;
         }

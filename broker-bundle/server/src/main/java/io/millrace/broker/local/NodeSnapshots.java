@@ -68,7 +68,8 @@ public final class NodeSnapshots implements Snapshots, AutoCloseable {
         }
         snapshot.expiry.start();
         for (Map.Entry<TopicPartition, LedPartition> led : snapshot.led.entrySet()) {
-            snapshot.logs.put(led.getKey(), LogSnapshot.prepare(led.getValue().log(), appends));
+            snapshot.logs.put(
+                    led.getKey(), LogSnapshot.prepare(led.getValue().log().local(), appends));
         }
         if (snapshots.get(id) != snapshot) {
             snapshot.logs.values().forEach(LogSnapshot::close);

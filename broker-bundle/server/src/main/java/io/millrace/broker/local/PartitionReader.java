@@ -6,6 +6,7 @@ import io.millrace.api.log.LogSlice.AbortedTransaction;
 import io.millrace.api.log.OffsetOutOfRangeException;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Committed;
+import io.millrace.broker.log.RemoteReadException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ final class PartitionReader implements LogReader {
 
     private static final Duration LONGEST_WAIT = Duration.ofDays(365);
     private static final Duration KNOWN_WITHIN = Duration.ofSeconds(10);
+    private static final Duration REMOTE_WAIT = Duration.ofMillis(500);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final PartitionLog log;
@@ -54,11 +56,11 @@ final class PartitionReader implements LogReader {
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
         long end = endOffset(isolation);
-        if (offset >= end && offset <= log.endOffset() && offset >= log.startOffset()) {
+        if (offset >= end && offset <= log.endOffset() && offset >= log.knownStartOffset()) {
             return new LogSlice(NOTHING, offset, end, List.of());
         }
         // An interrupt during file access closes the file for everybody, and the caller's thread may be interrupted by whoever owns it.
-        FutureTask<LogSlice> task = new FutureTask<>(() -> readHere(offset, maxBytes, isolation, end));
+        FutureTask<LogSlice> task = new FutureTask<>(() -> readOrWait(offset, maxBytes, isolation, end));
         Thread.ofVirtual().name("reader of " + log.topicPartition()).start(task);
         boolean interrupted = false;
         try {
@@ -81,7 +83,7 @@ final class PartitionReader implements LogReader {
     private RuntimeException failure(Throwable cause, long offset) {
         return switch (cause) {
             case org.apache.kafka.common.errors.OffsetOutOfRangeException _ -> new OffsetOutOfRangeException(log.topicPartition() + " has offsets "
-                    + log.startOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
+                    + log.knownStartOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
             case IOException unreadable -> new UncheckedIOException(log.topicPartition() + " cannot be read", unreadable);
             case ApiException offline -> new UncheckedIOException(new IOException(log.topicPartition() + " cannot be read: " + offline.getMessage(), offline));
             case RuntimeException broken -> broken;
@@ -89,10 +91,30 @@ final class PartitionReader implements LogReader {
         };
     }
 
+    /** Waits only briefly for the remote store, so that the caller can notice that it is to stop. */
+    private LogSlice readOrWait(long offset, int maxBytes, Isolation isolation, long end) throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        while (true) {
+            try {
+                return readHere(offset, maxBytes, isolation, end);
+            } catch (RemoteReadException notAtHand) {
+                Duration left = REMOTE_WAIT.minusNanos(System.nanoTime() - began);
+                if (left.isNegative() || !notAtHand.awaitRetry(left)) {
+                    return new LogSlice(NOTHING, offset, end, List.of());
+                }
+            }
+        }
+    }
+
     private LogSlice readHere(long offset, int maxBytes, Isolation isolation, long end) throws IOException {
         Committed read = isolation == Isolation.READ_COMMITTED ? log.readCommitted(offset, maxBytes, end, true)
                 : new Committed(log.read(offset, maxBytes, end, true), List.of());
-        ByteBuffer batches = content(read.records());
+        ByteBuffer batches;
+        try {
+            batches = content(read.records());
+        } finally {
+            log.release(read.records());
+        }
         if (!batches.hasRemaining()) {
             return new LogSlice(NOTHING, offset, end, List.of());
         }

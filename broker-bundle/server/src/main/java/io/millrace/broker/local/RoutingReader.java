@@ -4,7 +4,9 @@ import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;
 import io.millrace.api.log.LogSlice.AbortedTransaction;
 import io.millrace.api.log.OffsetOutOfRangeException;
+import io.millrace.api.log.UnknownStartOffsetException;
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.request.Brokers;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -43,6 +46,7 @@ final class RoutingReader implements LogReader {
 
     private static final short LIST_VERSION = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(5);
     private static final long RETRY_BACKOFF_MS = 50;
     private static final int MAX_WAIT_MS = 1_000;
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -64,9 +68,18 @@ final class RoutingReader implements LogReader {
 
     @Override
     public long startOffset() {
-        return localReader()
-                .map(LogReader::startOffset)
-                .orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
+        for (long start = System.nanoTime(); ; pause()) {
+            try {
+                return localReader()
+                        .map(LogReader::startOffset)
+                        .orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
+            } catch (RemoteReadException | LeaderNotAvailableException _) {
+                if (System.nanoTime() - start > MANIFEST_TIMEOUT.toNanos()) {
+                    throw new UnknownStartOffsetException(
+                            partition + ": its leader cannot reach the remote store; see 'millrace status'");
+                }
+            }
+        }
     }
 
     @Override
@@ -79,9 +92,12 @@ final class RoutingReader implements LogReader {
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
         Optional<LogReader> local = localReader();
-        return local.isPresent()
-                ? local.get().read(offset, maxBytes, isolation)
-                : slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
+        if (local.isPresent()) {
+            return local.get().read(offset, maxBytes, isolation);
+        }
+        LogSlice slice = slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
+        boolean isBeingLoaded = slice.nextOffset() == offset && offset < slice.endOffset();
+        return isBeingLoaded ? slice(offset, fetch(offset, maxBytes, isolation, MAX_WAIT_MS), isolation) : slice;
     }
 
     @Override
@@ -154,7 +170,10 @@ final class RoutingReader implements LogReader {
                 throw new OffsetOutOfRangeException(partition + " has log start offset " + data.logStartOffset()
                         + "; out of range: offset " + offset);
             }
-            check(Errors.forCode(data.errorCode()));
+            // Only an error of the remote store comes with a high watermark. The caller reads again.
+            if (data.errorCode() != Errors.KAFKA_STORAGE_ERROR.code() || data.highWatermark() < 0) {
+                check(Errors.forCode(data.errorCode()));
+            }
             return data;
         });
     }
@@ -173,6 +192,10 @@ final class RoutingReader implements LogReader {
                             .build(LIST_VERSION));
             ListOffsetsPartitionResponse found =
                     response.topics().getFirst().partitions().getFirst();
+            if (found.errorCode() == Errors.LEADER_NOT_AVAILABLE.code()
+                    && timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+                throw new LeaderNotAvailableException("the leader has not loaded the manifest");
+            }
             check(Errors.forCode(found.errorCode()));
             return found.offset();
         });
@@ -211,13 +234,17 @@ final class RoutingReader implements LogReader {
                 throw new UncheckedIOException(
                         new IOException(partition + " cannot be read: " + failure.getMessage(), failure));
             }
-            try {
-                Thread.sleep(RETRY_BACKOFF_MS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new UncheckedIOException(
-                        new IOException("interrupted while waiting for a leader of " + partition, e));
-            }
+            pause();
+        }
+    }
+
+    private void pause() {
+        try {
+            Thread.sleep(RETRY_BACKOFF_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UncheckedIOException(
+                    new IOException("interrupted while waiting for a leader of " + partition, e));
         }
     }
 }

@@ -326,6 +326,11 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         follower.addLeadershipListener(listener);
     }
 
+    /** Must be called before clients are served, and before any {@link #tell}. */
+    public void serve(LedLogs logs) {
+        follower.setLedLogs(logs);
+    }
+
     @Override
     public OptionalInt leaderNode(TopicPartition partition) {
         Optional<PartitionState> state = partition(partition);

@@ -30,7 +30,7 @@ public final class FollowerReads {
         if (topic == null
                 || isInRack(image, self, rack)
                 || !log.isOnline()
-                || offset < log.startOffset()
+                || offset < log.local().startOffset()
                 || offset > log.highWatermark()) {
             return OptionalInt.empty();
         }

@@ -31,6 +31,7 @@ final class LocalReplicas {
     private final ConcurrentHashMap<TopicPartition, LedPartition> led = new ConcurrentHashMap<>();
     private final Map<String, String> errors = new ConcurrentHashMap<>();
     private volatile ReplicaRoles roles = ReplicaRoles.STANDALONE;
+    private LedLogs ledLogs = (local, _) -> local;
     private final List<LeadershipListener> listeners = new ArrayList<>();
 
     LocalReplicas(int self, LogStore store) {
@@ -45,6 +46,16 @@ final class LocalReplicas {
 
     ReplicaRoles roles() {
         return roles;
+    }
+
+    /** Also applies to the partitions that are led already, so it must be called before anybody uses them. */
+    void setLedLogs(LedLogs next) {
+        ledLogs = next;
+        led.replaceAll((_, before) -> ledPartition(before.log().local(), before.leaderEpoch()));
+    }
+
+    private LedPartition ledPartition(PartitionLog log, int epoch) {
+        return new LedPartition(ledLogs.of(log, epoch), epoch);
     }
 
     /** Adds a listener, and notifies it of all partitions that this node currently leads. */
@@ -150,7 +161,7 @@ final class LocalReplicas {
         }
         roles.becomeLeader(log, image, topic);
         if (isNew) {
-            LedPartition next = new LedPartition(log, epoch);
+            LedPartition next = ledPartition(log, epoch);
             led.put(log.topicPartition(), next);
             listeners.forEach(listener -> listener.onElected(next));
         }

@@ -82,6 +82,11 @@ final class MetadataPublisher implements Images.Listener {
         deletionListeners.add(listener);
     }
 
+    /** @see LocalReplicas#setLedLogs */
+    void setLedLogs(LedLogs logs) {
+        locked(() -> replicas.setLedLogs(logs));
+    }
+
     /** @see LocalReplicas#addListener */
     void addLeadershipListener(LeadershipListener listener) {
         locked(() -> replicas.addListener(listener));

@@ -140,7 +140,11 @@ final class Answers {
         account.giveBack(pending.loan());
         if (response != null) {
             pending.timer().throttled(TimeUnit.MILLISECONDS.toNanos(response.throttleTimeMs()));
-            send(pending, response);
+            try {
+                send(pending, response);
+            } finally {
+                pending.answer().sent();
+            }
         }
         handlers.metrics().requests().completed(pending.call().header().apiKey(), pending.call().version(), response, pending.timer());
     }

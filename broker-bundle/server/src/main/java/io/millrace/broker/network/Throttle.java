@@ -171,6 +171,11 @@ final class Throttle {
         }
 
         @Override
+        public void sent() {
+            answer.sent();
+        }
+
+        @Override
         public long waited() {
             return answer.waited();
         }

@@ -32,6 +32,10 @@ public interface Answer {
     default void cancel() {
     }
 
+    /** The response has left, or never will: what it refers to may be released. Called after {@link #await}. */
+    default void sent() {
+    }
+
     /**
      * How much of the time since {@link #begin} went by because there was nothing to do yet, in nanoseconds; the greatest number for all of it.
      * Asked when {@link #await} has returned.

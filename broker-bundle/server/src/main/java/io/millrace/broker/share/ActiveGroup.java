@@ -1,6 +1,7 @@
 package io.millrace.broker.share;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.metadata.LedPartition;
 import io.millrace.broker.metadata.ResourceConfigs;
 import io.millrace.broker.share.queue.SharePartition;
@@ -122,8 +123,13 @@ final class ActiveGroup {
             if (!log.knowsEnd()) {
                 return;
             }
-            state = new StateUpdate(
-                    settings().initialOffset(log, context.clock().millis()), List.of());
+            try {
+                state = new StateUpdate(
+                        settings().initialOffset(log, context.clock().millis()), List.of());
+            } catch (RemoteReadException _) {
+                // The fetch tries again, and the other partitions need not wait.
+                return;
+            }
         }
         SharePartition restored = new SharePartition(state, settings().queue());
         if (restored.end() > log.endOffset()

@@ -87,7 +87,7 @@ final class ActivePartition {
                         MemoryRecords.EMPTY,
                         List.of(),
                         0,
-                        state.start() < led.log().startOffset());
+                        state.start() < led.log().knownStartOffset());
             }
         });
     }
@@ -100,8 +100,12 @@ final class ActivePartition {
     /** Returns about how many bytes a fetch would find, up to {@code max}. */
     int availableBytes(int max) {
         return change((settings, _) -> {
-            long offset = Math.max(state.nextOffset(), led.log().startOffset());
+            long offset = Math.max(state.nextOffset(), led.log().knownStartOffset());
             long limit = settings.limit(led.log());
+            if (offset < led.log().local().startOffset()) {
+                // Remote records do not become more by waiting.
+                return max;
+            }
             return offset >= limit
                     ? 0
                     : led.log().read(offset, max, limit, true).sizeInBytes();
@@ -154,7 +158,7 @@ final class ActivePartition {
         lock.lock();
         try {
             Now now = context.now();
-            long dropped = state.onLogStart(led.log().startOffset());
+            long dropped = state.onLogStart(led.log().knownStartOffset());
             if (dropped > 0) {
                 context.meters().dropped.add(dropped);
                 LOG.warn(

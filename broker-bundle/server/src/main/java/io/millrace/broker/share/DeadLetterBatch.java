@@ -2,6 +2,7 @@ package io.millrace.broker.share;
 
 import io.millrace.broker.log.NativeLz4;
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.share.queue.SharePartition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
@@ -63,8 +65,16 @@ final class DeadLetterBatch {
             long next = range.first();
             boolean fits = true;
             while (fits && next <= range.last()) {
-                NavigableMap<Long, Record> originals =
-                        copies ? read(next, range.last()) : Collections.emptyNavigableMap();
+                NavigableMap<Long, Record> originals;
+                try {
+                    originals = copies ? read(next, range.last()) : Collections.emptyNavigableMap();
+                } catch (RemoteReadException e) {
+                    if (letters.isEmpty()) {
+                        throw e;
+                    }
+                    fits = false;
+                    break;
+                }
                 long last = originals.isEmpty() ? range.last() : originals.lastKey();
                 while (fits && next <= last) {
                     fits = add(range, next, originals.get(next));
@@ -86,9 +96,10 @@ final class DeadLetterBatch {
     private NavigableMap<Long, Record> read(long first, long last) {
         NavigableMap<Long, Record> records = new TreeMap<>();
         long size = 0;
+        Records slice = MemoryRecords.EMPTY;
         try {
-            for (RecordBatch batch : log.read(Math.max(first, log.startOffset()), READ_BYTES, log.highWatermark(), true)
-                    .batches()) {
+            slice = log.read(Math.max(first, log.knownStartOffset()), READ_BYTES, log.highWatermark(), true);
+            for (RecordBatch batch : slice.batches()) {
                 NativeLz4.loadFor(batch.compressionType());
                 batch.ensureValid();
                 try (CloseableIterator<Record> iterator = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
@@ -108,6 +119,8 @@ final class DeadLetterBatch {
                     log.topicPartition(),
                     first,
                     e.getMessage());
+        } finally {
+            log.release(slice);
         }
         return records;
     }

@@ -2,6 +2,7 @@ package io.millrace.broker.share;
 
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.config.NodeSettings;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
@@ -112,6 +113,11 @@ final class DeadLetterWriter {
             }
             onFailure(partition, settings, "the topic refuses them; change its settings: " + e.getMessage());
             return partition.onDeadLetterRefused(letters.getFirst().first());
+        } catch (RemoteReadException e) {
+            if (!e.isLoading()) {
+                onFailure(partition, settings, e.getMessage());
+            }
+            return false;
         } catch (IOException | KafkaException e) {
             onFailure(partition, settings, String.valueOf(e.getMessage()));
             return false;

@@ -1,6 +1,7 @@
 package io.millrace.broker.share;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.share.queue.Batches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,9 @@ final class LogBatches implements Batches, AutoCloseable {
     private final long limit;
     private final Consumer<Long> malformed;
     private final List<Part> delivered = new ArrayList<>();
+    /** Slices of remote records, which stay readable only until {@link #close}. */
+    private final List<Records> remote = new ArrayList<>();
+
     private FileRecords slice;
     /** Of the next batch in the slice. */
     private int position;
@@ -72,6 +76,14 @@ final class LogBatches implements Batches, AutoCloseable {
     @Override
     public Batch at(long offset) {
         addCurrent();
+        try {
+            return find(offset);
+        } catch (RemoteReadException e) {
+            throw new NotLoadedException(e);
+        }
+    }
+
+    private Batch find(long offset) {
         while (true) {
             // Far ahead, the offset index is faster than walking.
             boolean walks = slice != null
@@ -100,6 +112,9 @@ final class LogBatches implements Batches, AutoCloseable {
         } else {
             records = log.read(offset, SLICE_BYTES, limit, true);
         }
+        if (offset < log.local().startOffset()) {
+            remote.add(records);
+        }
         slice = records.sizeInBytes() == 0 ? null : (FileRecords) records;
         position = 0;
         buffered = Integer.MAX_VALUE;
@@ -116,7 +131,7 @@ final class LogBatches implements Batches, AutoCloseable {
                 buffer = BUFFERS.poll();
             }
             if (buffer == null || buffer.capacity() < length) {
-                close();
+                returnBuffer();
                 buffer = ByteBuffer.allocate(Math.max(length, BUFFER_BYTES));
             }
             read(slice, from, buffer.clear().limit(Math.min(buffer.capacity(), slice.sizeInBytes() - from)));
@@ -172,7 +187,7 @@ final class LogBatches implements Batches, AutoCloseable {
     Records records() {
         addCurrent();
         int total = delivered.stream().mapToInt(Part::bytes).sum();
-        if (delivered.size() == 1 && delivered.getFirst().copy == null && total > COPY_BYTES) {
+        if (delivered.size() == 1 && delivered.getFirst().copy == null && total > COPY_BYTES && remote.isEmpty()) {
             return delivered.getFirst().slice.slice(delivered.getFirst().position, total);
         }
         ByteBuffer copy = ByteBuffer.allocate(total);
@@ -191,6 +206,11 @@ final class LogBatches implements Batches, AutoCloseable {
 
     @Override
     public void close() {
+        remote.forEach(log::release);
+        returnBuffer();
+    }
+
+    private void returnBuffer() {
         if (buffer != null && buffer.capacity() == BUFFER_BYTES) {
             BUFFERS.offer(buffer);
         }
@@ -228,6 +248,7 @@ final class LogBatches implements Batches, AutoCloseable {
                 return false;
             }
             PartitionLog.Committed now = log.readCommitted(last, 1, last + 1, true);
+            log.release(now.records());
             return now.records().sizeInBytes() == 0 || now.aborted().stream().anyMatch(contains);
         }
 

@@ -5,7 +5,11 @@ import java.time.Duration;
 /** Reads one partition's record batches in the broker's process. Thread-safe; a read costs no socket and no copy beyond the one out of the file. */
 public interface LogReader {
 
-    /** Offset of the first record that still exists. */
+    /**
+     * Offset of the first record that still exists.
+     *
+     * @throws UnknownStartOffsetException after some seconds, if the partition is tiered and its store is unreachable
+     */
     long startOffset();
 
     /** Offset after the last record that may be read: the high watermark, or the last stable offset when only committed records are wanted. */
@@ -13,6 +17,7 @@ public interface LogReader {
 
     /**
      * Reads whole batches from the one that contains {@code offset}; the first may begin before it. Does not block for new records.
+     * The slice is also empty if the records are in a remote store that has not delivered them within about a second: read again.
      *
      * @param maxBytes bound of the slice in bytes; one batch is returned even if it is larger
      * @throws OffsetOutOfRangeException if {@code offset} is before {@link #startOffset()} or after the end

@@ -2,6 +2,7 @@ package io.millrace.streams.job;
 
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
+import io.millrace.api.log.UnknownStartOffsetException;
 import io.millrace.api.log.LogReader.Isolation;
 import io.millrace.streams.checkpoint.Beginning;
 import io.millrace.streams.checkpoint.Checkpoint;
@@ -125,7 +126,7 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
     }
 
     /** @param positioned whether partitions without a position were never read, as others have one */
-    private List<Beginning.Input> inputs(Layout layout, Topics seen, boolean positioned, Shard looked) {
+    private List<Beginning.Input> inputs(Layout layout, Topics seen, boolean positioned, Shard looked) throws InterruptedException {
         List<Beginning.Input> inputs = new ArrayList<>();
         List<Part> parts = flow.parts();
         for (int i = 0; i < parts.size(); i++) {
@@ -134,11 +135,24 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
                         .anyMatch(changelog -> reader(changelog, flow.taskOf(partition)).endOffset(Isolation.READ_UNCOMMITTED) > 0);
                 LogReader reader = reader(partition.topic(), partition.partition());
                 long end = reader.endOffset(Isolation.READ_UNCOMMITTED);
-                long start = flow.beginsAtEnd(partition.topic()) ? end : reader.startOffset();
+                long start = flow.beginsAtEnd(partition.topic()) ? end : awaitStartOffset(reader);
                 inputs.add(new Beginning.Input(partition, seen.id(partition.topic()), start, end, hasState));
             }
         }
         return inputs;
+    }
+
+    /** An outage of the remote store must not use up the job's restarts. */
+    private long awaitStartOffset(LogReader reader) throws InterruptedException {
+        while (true) {
+            try {
+                return reader.startOffset();
+            } catch (UnknownStartOffsetException _) {
+                if (stopping.getAsBoolean()) {
+                    throw new InterruptedException("job " + job + " was stopped during startup");
+                }
+            }
+        }
     }
 
     private LogReader reader(String topic, int partition) {

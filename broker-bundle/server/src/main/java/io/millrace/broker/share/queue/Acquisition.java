@@ -58,7 +58,11 @@ public final class Acquisition {
     Acquisition run() {
         boolean more = true;
         while (more && records < maxRecords && !wasCutShort()) {
-            more = spans.available.isEmpty() ? readOn() : examine(spans.available.first());
+            try {
+                more = spans.available.isEmpty() ? readOn() : examine(spans.available.first());
+            } catch (Batches.NotLoadedException _) {
+                more = false;
+            }
         }
         ranges = acquired.stream()
                 .map(span -> new Range(span.first, span.last, span.count))
