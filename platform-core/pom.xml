@@ -13,6 +13,7 @@
     <module>table</module>
     <module>admin</module>
     <module>backup</module>
+    <module>s3</module>
     <module>kernel</module>
     <module>remote</module>
     <module>schemas</module>

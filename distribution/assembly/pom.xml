@@ -16,6 +16,10 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-maven</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-capture</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
+    <dependency>
+      <groupId>io.millrace</groupId><artifactId>millrace-s3</artifactId><version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kernel</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-schemas</artifactId></dependency>
@@ -88,6 +92,15 @@
             <configuration>
               <outputDirectory>${folder}/lib/capture</outputDirectory>
               <resources><resource><directory>${project.basedir}/../command/capture/target/lib</directory></resource></resources>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lib-s3</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${folder}/lib/s3</outputDirectory>
+              <resources><resource><directory>${project.basedir}/../../platform-core/s3/target/lib</directory></resource></resources>
             </configuration>
           </execution>
           <execution>
@@ -184,6 +197,17 @@
               <outputDirectory>${folder}/lib/capture</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-capture</artifactId><version>${project.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lib-s3</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${folder}/lib/s3</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>io.millrace</groupId><artifactId>millrace-s3</artifactId><version>${project.version}</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

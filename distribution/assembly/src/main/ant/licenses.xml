@@ -45,11 +45,13 @@
   </macrodef>
 
   <target name="extract">
+    <extract to="aws-sdk-LICENSE.txt" jars="lib/s3/sdk-core-*.jar lib/s3/third-party-*.jar" entries="META-INF/.*LICENSE.*"/>
+    <extract to="aws-sdk-NOTICE.txt" jars="lib/s3/sdk-core-*.jar lib/s3/third-party-*.jar"/>
     <extract to="classgraph-LICENSE.txt" jars="lib/connect/classgraph-*.jar" entries="LICENSE.*"/>
     <extract to="commons-NOTICE.txt" jars="demo/lib/commons-*.jar lib/maven/commons-*.jar"/>
     <extract to="felix-NOTICE.txt" jars="lib/org.apache.felix.*.jar system/*/org.apache.felix.*.jar"/>
     <extract to="hk2-LICENSE.txt" jars="lib/connect/hk2-api-*.jar" entries="META-INF/(LICENSE|NOTICE).*"/>
-    <extract to="httpcomponents-NOTICE.txt" jars="lib/maven/http*.jar"/>
+    <extract to="httpcomponents-NOTICE.txt" jars="lib/maven/http*.jar lib/s3/httpc*.jar"/>
     <extract to="jackson-LICENSE.txt" jars="system/*/jackson-datatype-*.jar lib/jackson-dataformat-*.jar lib/connect/jackson-*.jar" entries="META-INF/LICENSE"/>
     <extract to="jackson-NOTICE.txt" jars="system/*/jackson-*.jar lib/jackson-dataformat-*.jar lib/connect/jackson-*.jar" sourceJars="jackson-*.jar"/>
     <extract to="jackson-core-parts-LICENSE.txt" jars="lib/jackson-core-*.jar" entries="META-INF/.*-LICENSE"/>

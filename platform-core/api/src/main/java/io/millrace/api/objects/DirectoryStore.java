@@ -29,7 +29,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Objects as files. A file is written and synced under a temporary name, renamed under its key's lock, and never
@@ -203,42 +202,39 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public List<Entry> list(String prefix) throws IOException {
-        List<Entry> entries = new ArrayList<>();
-        run("list", Keys.checkPrefix(prefix), () -> anyObject(prefix, entry -> !entries.add(entry)));
+        List<Entry> entries = run("list", Keys.checkPrefix(prefix), () -> collect(prefix, new ArrayList<>()));
         entries.sort(Comparator.comparing(Entry::key));
+        return entries;
+    }
+
+    private List<Entry> collect(String prefix, List<Entry> entries) throws IOException {
+        for (String name : names(prefix)) {
+            String key = prefix + name;
+            BasicFileAttributes found = attributes(directory.resolve(key)).orElse(null);
+            if (found != null && found.isDirectory()) {
+                collect(key + "/", entries);
+            } else if (found != null && found.isRegularFile()) {
+                entries.add(
+                        new Entry(key, found.size(), found.lastModifiedTime().toInstant()));
+            }
+        }
         return entries;
     }
 
     @Override
     public List<String> directories(String prefix) throws IOException {
         return run("list", Keys.checkPrefix(prefix), () -> {
-            List<String> names = new ArrayList<>();
+            List<String> directories = new ArrayList<>();
             for (String name : names(prefix)) {
-                if (anyObject(prefix + name + "/", _ -> true)) {
-                    names.add(name);
+                if (attributes(directory.resolve(prefix + name))
+                        .filter(BasicFileAttributes::isDirectory)
+                        .isPresent()) {
+                    directories.add(name);
                 }
             }
-            names.sort(null);
-            return names;
+            directories.sort(null);
+            return directories;
         });
-    }
-
-    /** Visits the objects under a prefix until one matches. */
-    private boolean anyObject(String prefix, Predicate<Entry> matches) throws IOException {
-        for (String name : names(prefix)) {
-            String key = prefix + name;
-            BasicFileAttributes found = attributes(directory.resolve(key)).orElse(null);
-            if (found != null && found.isDirectory() && anyObject(key + "/", matches)) {
-                return true;
-            }
-            if (found != null
-                    && found.isRegularFile()
-                    && matches.test(new Entry(
-                            key, found.size(), found.lastModifiedTime().toInstant()))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private List<String> names(String prefix) throws IOException {

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public interface ObjectStore extends AutoCloseable {
 
-    /** The bytes of an object. Opened once for each attempt to store them. */
+    /** The bytes of an object. May be opened several times: for a checksum, and for each attempt to store them. */
     @FunctionalInterface
     interface Content {
         InputStream open() throws IOException;
@@ -57,7 +57,10 @@ public interface ObjectStore extends AutoCloseable {
     /** Returns the objects under a key prefix that is empty or ends with a slash, at any depth, ordered by key. */
     List<Entry> list(String prefix) throws IOException;
 
-    /** Returns the names that follow such a prefix and precede another slash, in order. */
+    /**
+     * Returns the names that follow such a prefix and precede another slash, in order. Some stores keep a name for a
+     * while after its last object is deleted.
+     */
     List<String> directories(String prefix) throws IOException;
 
     /** Copies an object without downloading it. */

@@ -8,9 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Opens object stores by URL. */
 public final class ObjectStores {
+
+    private static final Pattern S3_URL = Pattern.compile("s3://([\\w][\\w.-]*)(?:/([^?#]*?)/?)?");
 
     private ObjectStores() {}
 
@@ -20,10 +24,18 @@ public final class ObjectStores {
      *
      * @param url {@code s3://bucket/prefix}, {@code file:///directory} or a path
      * @param options only for S3, all optional: {@code endpoint}, {@code region}, {@code access.key},
-     *     {@code secret.key} and {@code path.style}
+     *     {@code secret.key}, {@code path.style} and {@code timeout.ms}
      * @throws IllegalArgumentException if the URL or an option is invalid
      */
     public static ObjectStore open(String url, Map<String, String> options) throws IOException {
+        if (url.startsWith("s3:")) {
+            Matcher s3 = S3_URL.matcher(url);
+            if (!s3.matches()) {
+                throw invalidUrl("has no valid bucket name, or has a query");
+            }
+            String prefix = s3.group(2) == null || s3.group(2).isEmpty() ? "" : Keys.check(s3.group(2)) + "/";
+            return S3Loader.open(s3.group(1), prefix, options);
+        }
         Path directory = directory(url);
         if (!options.isEmpty()) {
             throw new IllegalArgumentException("the S3 options " + new TreeSet<>(options.keySet())

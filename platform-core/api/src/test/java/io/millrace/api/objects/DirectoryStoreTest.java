@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is particular to a directory. {@code ObjectStoreContractIT} has what all stores share. */
+/** What is particular to a directory. {@code ObjectStoreContract} has what all stores share. */
 class DirectoryStoreTest {
 
     private static final int INCREMENTS = 50;
