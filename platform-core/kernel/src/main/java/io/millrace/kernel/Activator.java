@@ -14,6 +14,7 @@ import io.millrace.kernel.access.SessionResource;
 import io.millrace.kernel.access.UsersResource;
 import io.millrace.kernel.archive.Limits;
 import io.millrace.kernel.backup.BackupResource;
+import io.millrace.kernel.backup.NodeBackups;
 import io.millrace.kernel.http.AnonymousAccessCheck;
 import io.millrace.kernel.http.HttpListener;
 import io.millrace.kernel.http.HttpListener.Door;
@@ -119,7 +120,8 @@ public final class Activator implements BundleActivator {
         context.registerService(OtherNodes.class, new ScatterGather(http.neighbours()), null);
         context.registerService(HttpResource.class, new PluginsResource(plugins, plugins.retired(), folder.resolve("uploads"),
                 config.data().resolve("dumps"), limits.packedBytes()), address);
-        context.registerService(HttpResource.class, new BackupResource(context, http.neighbours(), plugins, config.data()), address);
+        NodeBackups backups = new NodeBackups(context, http.neighbours(), plugins, config.data());
+        context.registerService(HttpResource.class, new BackupResource(backups, http.neighbours()), address);
         context.registerService(HttpResource.class, new SessionResource(door.entrance()), address);
         context.registerService(HealthCheck.class, open, address);
         if (access != null) {

@@ -7,29 +7,53 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The files of the data directory that a backup needs besides the broker's data: plugins and job definitions. */
-record NodeFiles(Path data) {
+final class NodeFiles {
+
+    /** Smaller files are hashed every time, since they may change twice within one timestamp. */
+    private static final int REMEMBERED_BYTES = 1 << 16;
 
     /** @param path relative to the data directory, with slashes */
     record File(String path, long size, String sha256) {}
 
+    private record Version(Path path, long size, FileTime modified) {}
+
+    private final Path data;
+    private volatile Map<Version, File> hashed = Map.of();
+
+    NodeFiles(Path data) {
+        this.data = data;
+    }
+
     /** The plugin list comes first: the files that it names were there before it. */
     List<File> list() throws IOException {
         List<File> files = new ArrayList<>();
-        for (Path file : paths()) {
-            MessageDigest digest = sha256();
-            long size = Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            files.add(new File(name(file), size, HexFormat.of().formatHex(digest.digest())));
+        Map<Version, File> current = new HashMap<>();
+        for (Path path : paths()) {
+            Version version = new Version(path, Files.size(path), Files.getLastModifiedTime(path));
+            File known = version.size < REMEMBERED_BYTES ? null : hashed.get(version);
+            files.add(known == null ? hash(path) : known);
+            current.put(version, files.getLast());
         }
+        hashed = current;
         return files;
+    }
+
+    private File hash(Path file) throws IOException {
+        MessageDigest digest = sha256();
+        long size = Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        return new File(name(file), size, HexFormat.of().formatHex(digest.digest()));
     }
 
     /** Serves only the files that {@link #list} names. */
