@@ -10,6 +10,7 @@ import io.millrace.api.health.Readiness;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
+import io.millrace.api.objects.ObjectStore;
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.cluster.ClusterJoin;
 import io.millrace.broker.cluster.Exclusion;
@@ -101,11 +102,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
     private final MeterSource meters;
     private final Security security;
     private final Quotas quotas;
+    private final Tiering tiering;
     private final Deque<AutoCloseable> parts;
 
     private BrokerServer(ClusterMetadata metadata, LogStore store, List<Listener> listeners, Handlers handlers, Coordinators coordinators, Cluster cluster,
             LocalLogs localLogs, SharedCluster shared, InProcessMembers members, LogCleaner cleaner, MeterSource meters, Security security,
-            Quotas quotas, Deque<AutoCloseable> parts) {
+            Quotas quotas, Tiering tiering, Deque<AutoCloseable> parts) {
         this.metadata = metadata;
         this.store = store;
         this.listeners = listeners;
@@ -119,6 +121,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         this.meters = meters;
         this.security = security;
         this.quotas = quotas;
+        this.tiering = tiering;
         this.parts = parts;
     }
 
@@ -160,6 +163,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             Listener internal = opened(parts, Listener.bind(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)), config.limits(), memory));
             NodeSettings settings = config.settings();
             CleanerSettings.of(settings);
+            ObjectStore remote = Tiering.openStore(config);
             LogDirs dirs = config.logDirs(folder);
             String last = Cluster.lastAddress(folder.quorum());
             if (last != null && !formation.hasSeedList()) {
@@ -179,6 +183,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             NodeIdentity place = new NodeIdentity(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
                     storage, security.peerAuthenticator(), config.rack());
             ClusterMetadata metadata;
+            Tiering tiering;
             Cluster cluster;
             // A supervisor restarts a node with the same command, so a node with a seed list resumes an interrupted join.
             boolean resumes = formation.hasSeedList() && folder.isJoined() && joining.get() == null && !Rejoin.isPossible(folder.quorum());
@@ -195,6 +200,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             checkJoin(config, folder, joining.get() != null || last != null, founds);
             if (joining.get() != null || last != null) {
                 metadata = opened(parts, ClusterMetadata.ofSeveral(folder.clusterId(), self, store, settings));
+                tiering = opened(parts, new Tiering(metadata, remote, config.data().resolve("remote-cache"), clock));
                 cluster = opened(parts, Cluster.clustered(place, metadata));
                 waiting.set(cluster);
                 if (last == null) {
@@ -210,6 +216,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
                 }
             } else {
                 metadata = opened(parts, ClusterMetadata.open(folder.clusterId(), self, folder.metadataJournal(), store, settings));
+                tiering = opened(parts, new Tiering(metadata, remote, config.data().resolve("remote-cache"), clock));
                 cluster = opened(parts, Cluster.standalone(place, metadata));
             }
             known.set(metadata);
@@ -270,8 +277,9 @@ public final class BrokerServer implements Broker, AutoCloseable {
             List<Listener> listeners = Stream.concat(outer.stream(), Stream.of(internal)).toList();
             MeterSource meters = new BrokerMeters(metadata, store, handlers, listeners, quotas, coordinators, () -> cluster.quorum().leader(),
                     cluster::uncleanElections, Optional.ofNullable(cleaner));
+            tiering.start();
             return new BrokerServer(metadata, store, listeners, handlers, coordinators, cluster, new LocalPartitions(metadata, others, writers), shared, members,
-                    cleaner, meters, security, quotas, parts);
+                    cleaner, meters, security, quotas, tiering, parts);
         } catch (RuntimeException failed) {
             closeAll(parts);
             throw failed instanceof IllegalStateException ? failed : new IllegalStateException("the broker cannot start: " + failed.getMessage(), failed);
@@ -399,7 +407,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, tiering, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */

@@ -225,7 +225,7 @@ class ConfigsTest {
                 OpType.SET, "mesage.max.bytes", "2");
         assertRefused(NODE, InvalidRequestException.class, "num.io.threads is not used by this node: each connection has its own thread, usually a virtual one",
                 OpType.SET, "num.io.threads", "2");
-        assertRefused(NODE, InvalidRequestException.class, "remote.log.storage.system.enable is not used by this node: tiered storage is not available",
+        assertRefused(NODE, InvalidRequestException.class, "remote.log.storage.system.enable is read-only",
                 OpType.SET, "remote.log.storage.system.enable", "true");
         assertRefused(NODE, InvalidRequestException.class, "Invalid value 5 for configuration log.segment.bytes", OpType.SET, "log.segment.bytes", "5");
         assertRefused(NODE, InvalidRequestException.class, "Invalid value 0 for configuration max.connections", OpType.SET, "max.connections", "0");
@@ -290,7 +290,7 @@ class ConfigsTest {
         assertRefused(TOPIC, InvalidConfigurationException.class, "Unknown topic config name: retention", OpType.SET, "retention", "1");
         assertRefused(TOPIC, InvalidRequestException.class, "Null value not supported for : retention.ms", OpType.SET, "retention.ms", null);
         assertRefused(TOPIC, InvalidRequestException.class, "duplicate config keys", OpType.SET, "retention.ms", "1", OpType.SET, "retention.ms", "2");
-        assertRefused(TOPIC, InvalidConfigurationException.class, "tiered storage is not supported", OpType.SET, "remote.storage.enable", "true");
+        assertRefused(TOPIC, InvalidConfigurationException.class, "requires an object store; set remote.storage.url", OpType.SET, "remote.storage.enable", "true");
         assertRefused(new ConfigResource(Type.TOPIC, "none"), UnknownTopicOrPartitionException.class, "none", OpType.SET, "retention.ms", "1");
         assertRefused(new ConfigResource(Type.TOPIC, "bad name"), InvalidTopicException.class, "bad name", OpType.SET, "retention.ms", "1");
         assertRefused(new ConfigResource(Type.TOPIC, ""), InvalidRequestException.class, "Default topic resources are not allowed", OpType.SET, "retention.ms", "1");

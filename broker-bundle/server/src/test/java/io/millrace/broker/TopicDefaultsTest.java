@@ -120,25 +120,13 @@ class TopicDefaultsTest {
     @Test
     void aDefaultForAFeatureThatDoesNotExistIsRejectedAtEveryLevel() {
         start(Map.of());
-        Map.of(
-                        "log.local.retention.bytes",
-                        "5",
-                        "log.local.retention.ms",
-                        "5",
-                        "log.preallocate",
-                        "true",
-                        "log.remote.copy.lag.bytes",
-                        "5",
-                        "log.remote.copy.lag.ms",
-                        "5")
-                .forEach((key, value) -> {
-                    assertThatThrownBy(() -> NodeSettings.of(Map.of(key, value)))
-                            .hasMessageContaining("leave it at");
-                    for (String node : List.of("", "1")) {
-                        assertThatThrownBy(() -> alter(ConfigResource.Type.BROKER, node, Map.of(key, value)))
-                                .hasMessageContaining("leave it at");
-                    }
-                });
+        Map.of("log.preallocate", "true").forEach((key, value) -> {
+            assertThatThrownBy(() -> NodeSettings.of(Map.of(key, value))).hasMessageContaining("leave it at");
+            for (String node : List.of("", "1")) {
+                assertThatThrownBy(() -> alter(ConfigResource.Type.BROKER, node, Map.of(key, value)))
+                        .hasMessageContaining("leave it at");
+            }
+        });
     }
 
     private void start(Map<String, String> file) {

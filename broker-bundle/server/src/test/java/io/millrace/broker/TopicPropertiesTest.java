@@ -243,8 +243,7 @@ class TopicPropertiesTest {
 
     @Test
     void whatThisNodeDoesNotDoIsRefusedByName() {
-        for (String property : List.of("preallocate=true", "remote.storage.enable=true", "remote.copy.lag.ms=5", "remote.log.copy.disable=true",
-                "remote.copy.lag.bytes=5", "remote.log.delete.on.disable=true", "local.retention.ms=5", "local.retention.bytes=5")) {
+        for (String property : List.of("preallocate=true")) {
             assertThatThrownBy(() -> set(property.split("="))).as(property).cause().hasMessageStartingWith(property + ": ").hasMessageContaining("leave it at");
         }
     }

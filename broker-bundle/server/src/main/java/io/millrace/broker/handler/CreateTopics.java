@@ -86,7 +86,7 @@ final class CreateTopics implements Handler {
             ProtectedTopics.checkPartitioning(asked.name());
             TopicRules.checkNew(metadata.image(), asked.name(), partitions);
             List<PartitionState> placed = placed(asked, partitions);
-            Map<String, String> config = metadata.topicChanges().checkConfig(config(asked));
+            Map<String, String> config = metadata.topicChanges().checkConfig(asked.name(), config(asked));
             quota.take(partitions);
             if (!validateOnly) {
                 TopicImage topic = metadata.topicChanges().create(asked.name(), partitions, placed, isFixed(asked), !asked.assignments().isEmpty(), config);

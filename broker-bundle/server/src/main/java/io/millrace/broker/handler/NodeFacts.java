@@ -31,7 +31,9 @@ final class NodeFacts {
         ofStart("security.inter.broker.protocol", ConfigType.STRING, inForce.get("security.inter.broker.protocol"), "Security protocol of the first listener");
         // Tools such as Kafbat UI choose their features by it. The alternative, metadata.version, would claim KRaft's record formats.
         usual("inter.broker.protocol.version", ConfigType.STRING, "4.4", "The Kafka release whose client protocol this node serves");
-        usual("remote.log.storage.system.enable", ConfigType.BOOLEAN, "false", "Tiered storage is not supported");
+        boolean hasStore = !inForce.getOrDefault("remote.storage.url", "").isBlank();
+        add("remote.log.storage.system.enable", ConfigType.BOOLEAN, Boolean.toString(hasStore), hasStore ? ConfigSource.STATIC_BROKER_CONFIG : ConfigSource.DEFAULT_CONFIG,
+                "Whether remote.storage.url is set");
         usual("transaction.two.phase.commit.enable", ConfigType.BOOLEAN, "false", "Two-phase commit is not supported");
         ofStart("process.roles", ConfigType.LIST, "broker,controller", "Every node is broker and controller");
         ofStart("broker.id", ConfigType.INT, told.idString(), "Same as node.id");

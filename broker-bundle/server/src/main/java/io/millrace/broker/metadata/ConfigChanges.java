@@ -2,6 +2,7 @@ package io.millrace.broker.metadata;
 
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.quota.QuotaAlteration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -61,10 +62,14 @@ public final class ConfigChanges {
                 .orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
         Map<String, String> config = publisher.defaults().check(change.apply(topic.config()));
         MetadataVersion.checkTopicConfig(image, config);
+        TieredTopics.check(image, publisher.settings(), name, topic.config(), config);
         if (validateOnly || config.equals(topic.config())) {
             return;
         }
-        writer.commit(image, List.of(new MetadataRecord.TopicConfigured(topic.id(), config)));
+        List<MetadataRecord> records =
+                new ArrayList<>(TieredTopics.onChange(image, topic.id(), topic.config(), config));
+        records.add(new MetadataRecord.TopicConfigured(topic.id(), config));
+        writer.commit(image, records);
         LOG.info("topic {} configuration changed to {}", name, config);
     }
 
@@ -82,6 +87,7 @@ public final class ConfigChanges {
             if (resource.type() == ConfigResource.Type.BROKER) {
                 NodeSettings next = publisher.settingsFor(image.resources().with(resource, config));
                 TopicDefaults.of(next).check(Map.of());
+                TieredTopics.checkDefaults(image, next);
                 publisher.check(next);
             }
         } catch (InvalidConfigurationException e) {

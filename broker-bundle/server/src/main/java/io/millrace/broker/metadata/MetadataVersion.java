@@ -28,7 +28,10 @@ public final class MetadataVersion {
     /** The controller balances replicas, connector tasks run on all nodes, and groups may use the newer protocols. */
     public static final short BALANCING_AND_GROUPS = 3;
 
-    public static final short LATEST = BALANCING_AND_GROUPS;
+    /** Topics may be tiered, so that a local log is not the whole log. */
+    public static final short TIERED_STORAGE = 4;
+
+    public static final short LATEST = TIERED_STORAGE;
 
     private static final String DEAD_LETTERS = "errors.deadletterqueue.group.enable";
 

@@ -32,6 +32,8 @@ final class RecordCodec {
     private static final byte PRODUCER_IDS_TAKEN = 44;
     private static final byte VALUE_SET = 45;
     private static final byte METADATA_VERSION_SET = 46;
+    /** A value of {@link TieredTopics}. Releases without tiered storage must reject it, also on a single node: they would miss the remote records. */
+    private static final byte TIER_VALUE_SET = 47;
     private static final byte PARTITION_SET = 50;
     private static final byte REPLICATION_FIXED = 51;
     /** A partition state followed by its last known ELR; from {@link MetadataVersion#UNCLEAN_RECOVERY} on. */
@@ -106,7 +108,7 @@ final class RecordCodec {
                 out.writeLong(taken.next());
             }
             case MetadataRecord.ValueSet set -> {
-                type(out, VALUE_SET);
+                type(out, set.kind().equals(TieredTopics.KIND) ? TIER_VALUE_SET : VALUE_SET);
                 out.writeUTF(set.kind());
                 out.writeUTF(set.name());
                 out.writeInt(set.value() == null ? -1 : set.value().length);
@@ -161,7 +163,7 @@ final class RecordCodec {
             case PARTITION_SET_WITH_LAST_KNOWN_ELR -> new MetadataRecord.PartitionSet(id(in), in.readInt(), partition(in).withLastKnownElr(nodes(in)));
             case METADATA_VERSION_SET -> metadataVersion(in.readShort());
             case PRODUCER_IDS_TAKEN -> new MetadataRecord.ProducerIdsTaken(in.readLong());
-            case VALUE_SET -> new MetadataRecord.ValueSet(in.readUTF(), in.readUTF(), value(in));
+            case VALUE_SET, TIER_VALUE_SET -> new MetadataRecord.ValueSet(in.readUTF(), in.readUTF(), value(in));
             case REPLICATION_FIXED -> new MetadataRecord.ReplicationFixed(id(in));
             default -> throw new IOException("record type " + type + " is unknown; it was written by a later release");
         };

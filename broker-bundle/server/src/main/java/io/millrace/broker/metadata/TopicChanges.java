@@ -36,9 +36,11 @@ public final class TopicChanges {
      * @return the settings in the form in which they are stored
      * @throws InvalidConfigurationException naming the first setting that is unknown or has an invalid value
      */
-    public Map<String, String> checkConfig(Map<String, String> config) {
+    public Map<String, String> checkConfig(String topic, Map<String, String> config) {
         MetadataVersion.checkTopicConfig(writer.image(), config);
-        return publisher.defaults().check(config);
+        Map<String, String> checked = publisher.defaults().check(config);
+        TieredTopics.check(writer.image(), publisher.settings(), topic, Map.of(), checked);
+        return checked;
     }
 
     /**
@@ -87,7 +89,7 @@ public final class TopicChanges {
             Map<String, String> config) {
         return writer.change(image -> {
             TopicRules.checkNew(image, name, partitions);
-            Map<String, String> checked = checkConfig(config);
+            Map<String, String> checked = checkConfig(name, config);
             if (!Topic.isInternal(name)) {
                 store.checkSpace();
             }
@@ -97,6 +99,7 @@ public final class TopicChanges {
                     id,
                     0,
                     adjustPlacement(image, placed, partitions, fixed ? 1 : Replication.BY_CLUSTER_SIZE));
+            records.addAll(TieredTopics.onChange(image, id, Map.of(), checked));
             if (fixed && !image.nodes().isEmpty()) {
                 records.add(new MetadataRecord.ReplicationFixed(id));
             }

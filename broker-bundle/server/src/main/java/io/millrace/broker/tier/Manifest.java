@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * @param sequence rises with each write, so that no content recurs
  * @param leaderEpoch of the leader that wrote it; a leader of an earlier epoch must not write
- * @param generation how often tiered storage had been disabled for the topic
+ * @param generation how often tiered storage had been switched off or on again for the topic
  * @param startOffset the log start offset over both tiers; may be inside the first segment, or beyond the last
  * @param segments all that end after the start offset, including those in pages; in order and without overlap
  * @param epochs the leader epochs of the records in the segments, in order
@@ -100,8 +100,15 @@ public record Manifest(
     }
 
     /** Returns the successor that this leader writes. */
-    Manifest next(int byLeaderEpoch, int inGeneration) {
-        return new Manifest(sequence + 1, byLeaderEpoch, inGeneration, startOffset, segments, epochs, pages);
+    Manifest next(long nextSequence, int byLeaderEpoch, int inGeneration) {
+        return new Manifest(nextSequence, byLeaderEpoch, inGeneration, startOffset, segments, epochs, pages);
+    }
+
+    /** Returns whether the segment continues the manifest, or the gap between it and the local log. */
+    boolean accepts(RemoteSegment segment, long localStart) {
+        return segment.endOffset() > startOffset
+                && segment.baseOffset() <= Math.max(endOffset(), localStart)
+                && (segments.isEmpty() || segment.baseOffset() >= endOffset());
     }
 
     /** @param history the leader epochs up to the segment's end */

@@ -1,9 +1,13 @@
 package io.millrace.broker.tier;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** The keys of a partition's objects, all under {@code CLUSTER_ID/TOPIC_ID/PARTITION/}. */
 public record PartitionKeys(String clusterId, Uuid topicId, int partition) {
+
+    static final String MANIFEST = "/manifest";
 
     static String topicPrefix(String clusterId, Uuid topicId) {
         return clusterId + "/" + topicId + "/";
@@ -14,7 +18,19 @@ public record PartitionKeys(String clusterId, Uuid topicId, int partition) {
     }
 
     public String manifest() {
-        return prefix() + "manifest";
+        return topicPrefix(clusterId, topicId) + partition + MANIFEST;
+    }
+
+    /** The prefix of the lists of segments that were cut off. */
+    String truncated() {
+        return prefix() + "truncated/";
+    }
+
+    List<String> objects(List<RemoteSegment> segments, List<Manifest.Page> pages) {
+        return Stream.concat(
+                        segments.stream().flatMap(segment -> Stream.of(log(segment), index(segment))),
+                        pages.stream().map(this::page))
+                .toList();
     }
 
     String page(Manifest.Page page) {

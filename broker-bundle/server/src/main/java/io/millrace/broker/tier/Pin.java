@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -13,6 +15,9 @@ import org.apache.kafka.common.Uuid;
  * the two always sees the other.
  */
 public record Pin(List<Range> ranges) {
+
+    private static final Pattern SEGMENT_KEY =
+            Pattern.compile("[^/]+/([^/]+)/(\\d+)/segments/" + RemoteSegment.NAME + "\\.\\w+");
 
     /** Holds every segment of the partition that overlaps the offsets; the end is exclusive. */
     public record Range(Uuid topicId, int partition, long startOffset, long endOffset) {}
@@ -39,6 +44,17 @@ public record Pin(List<Range> ranges) {
                         && range.partition == partition
                         && range.startOffset < endOffset
                         && baseOffset < range.endOffset);
+    }
+
+    /** Returns whether the key is that of a segment's log or index that is held. */
+    boolean holds(String key) {
+        Matcher segment = SEGMENT_KEY.matcher(key);
+        return segment.matches()
+                && holds(
+                        Uuid.fromString(segment.group(1)),
+                        Integer.parseInt(segment.group(2)),
+                        Long.parseLong(segment.group(3)),
+                        Long.parseLong(segment.group(4)));
     }
 
     public byte[] encode() {

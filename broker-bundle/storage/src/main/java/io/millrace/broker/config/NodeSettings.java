@@ -54,6 +54,7 @@ public final class NodeSettings {
         NodeSettings settings = new NodeSettings(checked, Map.of(), Map.of());
         try {
             TopicKeys.checkTogether(settings.topicDefaults);
+            TierKeys.checkDefaults(settings);
         } catch (InvalidConfigurationException refused) {
             throw new IllegalStateException("topic defaults: " + refused.getMessage());
         }

@@ -57,9 +57,9 @@ public final class TopicKeys {
         KEYS.put(INTERNAL_SEGMENT_BYTES, new ConfigKey(INTERNAL_SEGMENT_BYTES, Type.INT, null, Allowed.atLeast(14),
                 "segment.bytes without its lower bound, for tests", true));
         key("leader.replication.throttled.replicas", Type.LIST, "", new Allowed.Replicas(), "Replicas whose replication is throttled on the leader side");
-        key("local.retention.bytes", Type.LONG, "-2", Allowed.atLeast(-2), "Can only be the default: tiered storage is not supported",
+        key("local.retention.bytes", Type.LONG, "-2", Allowed.atLeast(-2), "Bytes that a tiered partition keeps on local disks; -2 for retention.bytes, -1 for no limit",
                 "log.local.retention.bytes");
-        key("local.retention.ms", Type.LONG, "-2", Allowed.atLeast(-2), "Can only be the default: tiered storage is not supported",
+        key("local.retention.ms", Type.LONG, "-2", Allowed.atLeast(-2), "How long a tiered topic keeps records on local disks, in milliseconds; -2 for retention.ms, -1 for no limit",
                 "log.local.retention.ms");
         key("max.compaction.lag.ms", Type.LONG, FOREVER, Allowed.atLeast(1), "Maximum time that a record stays uncompacted, in milliseconds",
                 "log.cleaner.max.compaction.lag.ms");
@@ -79,11 +79,13 @@ public final class TopicKeys {
         key("min.insync.replicas", Type.INT, "1", Allowed.atLeast(1),
                 "Minimum ISR size for a write with acks=all, capped at the replication factor. If it is set neither here nor for the cluster, it is 2 with three or more replicas and 1 otherwise", "min.insync.replicas");
         key("preallocate", Type.BOOLEAN, "false", Allowed.any(), "Can only be false: segments grow as they are written", "log.preallocate");
-        key("remote.copy.lag.bytes", Type.LONG, "-1", Allowed.atLeast(-1), "Can only be the default: tiered storage is not supported", "log.remote.copy.lag.bytes");
-        key("remote.copy.lag.ms", Type.LONG, "0", Allowed.atLeast(-1), "Can only be the default: tiered storage is not supported", "log.remote.copy.lag.ms");
-        key("remote.log.copy.disable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: tiered storage is not supported");
-        key("remote.log.delete.on.disable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: tiered storage is not supported");
-        key("remote.storage.enable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: tiered storage is not supported");
+        key("remote.copy.lag.bytes", Type.LONG, "-1", Allowed.atLeast(-1),
+                "A closed segment is uploaded once this many bytes follow it, or after remote.copy.lag.ms; -1 for the local retention size", "log.remote.copy.lag.bytes");
+        key("remote.copy.lag.ms", Type.LONG, "0", Allowed.atLeast(-1),
+                "A closed segment is uploaded once its newest record is this old, in milliseconds, or after remote.copy.lag.bytes; -1 for the local retention time", "log.remote.copy.lag.ms");
+        key("remote.log.copy.disable", Type.BOOLEAN, "false", Allowed.any(), "Stops the uploads of a tiered topic; its remote records stay readable");
+        key("remote.log.delete.on.disable", Type.BOOLEAN, "false", Allowed.any(), "Must be true to set remote.storage.enable back to false, which deletes the remote records");
+        key("remote.storage.enable", Type.BOOLEAN, "false", Allowed.any(), "Whether closed segments are copied to the object store at remote.storage.url. Not for compacted or internal topics");
         key("retention.bytes", Type.LONG, "-1", Allowed.any(), "Maximum size of a partition with cleanup.policy=delete, in bytes; negative for no limit",
                 "log.retention.bytes");
         key("retention.ms", Type.LONG, "604800000", Allowed.atLeast(-1), "How long records are retained with cleanup.policy=delete, in milliseconds; -1 for no limit");
@@ -106,11 +108,6 @@ public final class TopicKeys {
     }
 
     static {
-        for (String name : KEYS.keySet()) {
-            if (name.startsWith("remote.") || name.startsWith("local.")) {
-                FIXED.put(name, "tiered storage is not supported");
-            }
-        }
         FIXED.put("preallocate", "segments grow as they are written");
     }
 
@@ -170,6 +167,7 @@ public final class TopicKeys {
             throw new InvalidConfigurationException("min.compaction.lag.ms (" + least + ") is greater than max.compaction.lag.ms (" + most
                     + "); lower the first or raise the second");
         }
+        TierKeys.checkTopic(values);
         for (Map.Entry<String, String> fixed : FIXED.entrySet()) {
             ConfigKey key = KEYS.get(fixed.getKey());
             String value = values.get(key.name());

@@ -70,7 +70,7 @@ final class LeaderEpochs {
     }
 
     /** Those that began before the offset. */
-    private TreeMap<Integer, Long> before(long offset) {
+    TreeMap<Integer, Long> before(long offset) {
         TreeMap<Integer, Long> some = new TreeMap<>(starts);
         some.values().removeIf(start -> start >= offset);
         return some;

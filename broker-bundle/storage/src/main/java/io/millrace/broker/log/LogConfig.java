@@ -62,8 +62,9 @@ public record LogConfig(Map<String, String> overrides, Map<String, String> value
         return getInt(values.containsKey(TopicKeys.INTERNAL_SEGMENT_BYTES) ? TopicKeys.INTERNAL_SEGMENT_BYTES : "segment.bytes");
     }
 
+    /** A tiered topic is not compacted even if a node's default says so. */
     public boolean compacted() {
-        return values.get("cleanup.policy").contains("compact");
+        return values.get("cleanup.policy").contains("compact") && !tiered();
     }
 
     public boolean deleted() {

@@ -8,6 +8,7 @@ import org.apache.kafka.common.record.TimestampType;
  *
  * @param compression          codec and level that every batch is stored in, or null to keep the producer's
  * @param maxDecompressedBytes of one record of a compressed batch
+ * @param deleted              whether the log applies retention itself; a tiered one only follows its start offset
  * @param flushRecords         how many records that are not on stable storage let an append wait for it, whatever its acks
  * @param flushMs              after which time at most records are on stable storage
  */
@@ -34,11 +35,11 @@ record LogLimits(int maxBatchBytes, int segmentBytes, long segmentMs, long segme
     }
 
     static LogLimits of(LogConfig config) {
-        return new LogLimits(config.getInt("max.message.bytes"), config.segmentBytes(), segmentMs(config),
+        return new LogLimits(config.getInt("max.message.bytes"), config.tiered() ? TierLimits.of(config).segmentBytes() : config.segmentBytes(), segmentMs(config),
                 Math.min(config.getLong("segment.jitter.ms"), segmentMs(config)), config.getInt("segment.index.bytes"),
                 config.getInt("index.interval.bytes"), config.getLong("message.timestamp.after.max.ms"),
                 config.getLong("message.timestamp.before.max.ms"), config.timestampType(), compression(config),
-                config.getInt("max.decompressed.message.bytes"), config.compacted(), config.deleted(), config.writeCaching(),
+                config.getInt("max.decompressed.message.bytes"), config.compacted(), config.deleted() && !config.tiered(), config.writeCaching(),
                 config.getLong("flush.messages"), config.getLong("flush.ms"), config.getLong("retention.ms"), config.getLong("retention.bytes"),
                 config.getLong("file.delete.delay.ms"), config.tiered());
     }

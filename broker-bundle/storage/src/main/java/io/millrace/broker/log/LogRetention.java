@@ -26,6 +26,10 @@ final class LogRetention {
                 continue;
             }
             try {
+                if (log.limits().tiered()) {
+                    // A follower can delete only whole segments, too.
+                    log.localTier().rollAfter(TierLimits.of(log.config()).rollMs(), clock.millis());
+                }
                 apply(log, 0, clock.millis());
                 failures.clear(log.topicPartition());
             } catch (IOException | RuntimeException e) {

@@ -4,6 +4,7 @@ import io.millrace.broker.log.follow.CommitTracker;
 import io.millrace.broker.log.follow.LeaderBatches;
 import io.millrace.broker.log.follow.ReplicaRole;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -480,6 +481,16 @@ final class SegmentedLog implements PartitionLog {
     LogSnapshot snapshot(AppendPause appends) {
         pause = appends;
         return new LogSnapshot(this, locks, segments);
+    }
+
+    LocalTier localTier() {
+        return new LocalTier(this, locks, segments, offsets, tail, epochs);
+    }
+
+    /** Returns the producer snapshot where a segment begins. With {@code renaming} held. */
+    ByteBuffer producersAt(long baseOffset) throws IOException {
+        checkpoint.store(false);
+        return replay.snapshotAt(snapshots, baseOffset, new ProducerStates(partition));
     }
 
     LogLimits limits() {

@@ -57,7 +57,7 @@ class OperationsPagesIT {
                     directory.resolve("cluster"),
                     Map.of(
                             "kafka-features ",
-                            "bash $BLOCK | grep 'millrace.metadata.version.*FinalizedVersionLevel: 3'"));
+                            "bash $BLOCK | grep 'millrace.metadata.version.*FinalizedVersionLevel: 4'"));
             reader.assertAllExamplesPassed();
         }
     }
