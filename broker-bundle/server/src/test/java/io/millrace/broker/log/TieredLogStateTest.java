@@ -103,6 +103,22 @@ class TieredLogStateTest {
     }
 
     @Test
+    void theEpochsStayIfSegmentsGoAfterAStartAndBeforeTheTopicIsKnown() {
+        create();
+        appendPlain(1, 1);
+        appendPlain(2, 2);
+        log.deleteBefore(2);
+        kill();
+        openStore();
+
+        store.store().applyRetention();
+
+        PartitionLog found = store.store().log(PARTITION).orElseThrow();
+        assertThat(found.segments()).isEqualTo(1);
+        assertThat(found.epochAt(0)).isEqualTo(1);
+    }
+
+    @Test
     void aLogThatWasEmptiedWithoutItsStateSaysSo() {
         create();
         assertThat(log.replica().lacksState()).isFalse();
@@ -199,7 +215,7 @@ class TieredLogStateTest {
         open();
     }
 
-    private void open() {
+    private void openStore() {
         Duration never = Duration.ofDays(1);
         store = new SteppedStore(
                 disk.mount("tiered-log-state"),
@@ -207,6 +223,10 @@ class TieredLogStateTest {
                 Clock.systemUTC(),
                 (_, _) -> {},
                 () -> 0);
+    }
+
+    private void open() {
+        openStore();
         log = (SegmentedLog)
                 store.store().reopen(List.of(PARTITION), new Uuid(1, 1), TIERED).getFirst();
     }

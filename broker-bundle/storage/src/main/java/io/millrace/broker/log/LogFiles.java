@@ -261,7 +261,7 @@ final class LogFiles {
      * @param before the segments that end by this offset go too
      * @param gone empty; receives the segments, which the caller deletes after the delay even if this fails
      */
-    void retire(LogLimits limits, long before, long now, List<Segment> gone) throws IOException {
+    void retire(LogLimits limits, boolean mayBeTiered, long before, long now, List<Segment> gone) throws IOException {
         locks.renaming().lock();
         locks.appending().lock();
         try {
@@ -273,7 +273,7 @@ final class LogFiles {
                 if (segments.count() == 1) {
                     tail.roll();
                 }
-                if (limits.tiered()) {
+                if (mayBeTiered) {
                     keepStateAfter(segment);
                 }
                 // First what may fail: a segment that is taken out and is not behind the start leaves a hole, and who reads there reads nothing for ever.
@@ -286,7 +286,7 @@ final class LogFiles {
             }
             if (!gone.isEmpty()) {
                 manifest.startedAt(offsets.start());
-                if (!limits.tiered()) {
+                if (!mayBeTiered) {
                     epochs.startAt(offsets.start());
                 }
             }

@@ -48,7 +48,7 @@ final class LogRetention {
     static void apply(SegmentedLog log, long before, long now) throws IOException {
         List<Segment> gone = new ArrayList<>();
         try {
-            log.files().retire(log.limits(), before, now, gone);
+            log.files().retire(log.limits(), log.mayBeTiered(), before, now, gone);
         } finally {
             // On a full disk, only this makes room for the write that failed.
             deleteLater(log, gone);

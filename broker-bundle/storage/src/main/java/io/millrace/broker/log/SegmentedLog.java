@@ -55,6 +55,8 @@ final class SegmentedLog implements PartitionLog {
     private volatile LogLimits limits;
     private volatile boolean lacksRecords;
     private volatile boolean asClosed;
+    /** From a start until the metadata has configured the log. */
+    private volatile boolean hasUnknownTopic;
     /** Null until the first backup. */
     private volatile AppendPause pause;
 
@@ -128,6 +130,7 @@ final class SegmentedLog implements PartitionLog {
         }
         offsets.startAt(Math.min(Math.max(known.startOffset(), segments.first().baseOffset()), offsets.end()));
         offsets.advance(offsets.end());
+        hasUnknownTopic = !known.equals(LogRecovery.Known.NEW);
         replica.opened(known.equals(LogRecovery.Known.NEW) && offsets.end() == 0);
     }
 
@@ -466,6 +469,11 @@ final class SegmentedLog implements PartitionLog {
     public void reconfigure(LogConfig changed) {
         limits = LogLimits.of(changed);
         config = changed;
+        hasUnknownTopic = false;
+    }
+
+    boolean mayBeTiered() {
+        return hasUnknownTopic || limits.tiered();
     }
 
     @Override
