@@ -48,7 +48,8 @@ public final class RemoteStateLoader implements RemoteStates {
      *
      * @see RemoteStates#load
      */
-    static LogState read(ObjectStore store, PartitionKeys keys, int leaderEpoch, long leaderStart) throws IOException {
+    public static LogState read(ObjectStore store, PartitionKeys keys, int leaderEpoch, long leaderStart)
+            throws IOException {
         Manifest manifest = Manifest.load(store, keys)
                 .orElseThrow(() -> new IOException(store.url() + " has no object " + keys.manifest()))
                 .manifest();

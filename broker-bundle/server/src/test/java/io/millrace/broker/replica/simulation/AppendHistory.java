@@ -16,6 +16,9 @@ final class AppendHistory {
     private AppendedBatch acknowledged;
 
     private long deletedBefore;
+    private int uncleanElections;
+    /** The leader epoch of the last unclean election. */
+    private int uncleanEpoch;
 
     void appended(AppendedBatch batch) {
         if (batches.put(new End(batch.leaderEpoch, batch.nextOffset), batch) != null) {
@@ -31,7 +34,7 @@ final class AppendHistory {
     /** Returns the batch with which a complete log ends, even if it is deleted; null if the log is new. */
     AppendedBatch last(PartitionLog log) {
         long end = log.endOffset();
-        if (log.startOffset() < end) {
+        if (log.startOffset() < end || (log.config().tiered() && find(log.epochAt(end - 1), end) != null)) {
             return Optional.ofNullable(find(log.epochAt(end - 1), end))
                     .orElseThrow(() -> new Violation(
                             log.topicPartition() + " ends at offset " + end + ", where no batch of its epoch ended"));
@@ -45,7 +48,21 @@ final class AppendHistory {
                 .orElse(null);
     }
 
-    void acknowledge(AppendedBatch batch) {
+    /** What earlier leaders acknowledge may be lost. */
+    void electUncleanly(int leaderEpoch) {
+        uncleanElections += leaderEpoch > uncleanEpoch ? 1 : 0;
+        uncleanEpoch = leaderEpoch;
+        acknowledged = null;
+    }
+
+    int uncleanElections() {
+        return uncleanElections;
+    }
+
+    void acknowledge(AppendedBatch batch, int byLeaderEpoch) {
+        if (byLeaderEpoch < uncleanEpoch) {
+            return;
+        }
         if (acknowledged == null || batch.follows(acknowledged)) {
             acknowledged = batch;
         } else if (!acknowledged.follows(batch)) {

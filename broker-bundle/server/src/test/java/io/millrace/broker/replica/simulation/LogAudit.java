@@ -103,7 +103,9 @@ final class LogAudit {
                 boolean isPresent = presentOffsets.contains(offset);
                 Boolean successor = superseded.get(entry.key());
                 boolean isObsolete = isAborted || successor != null || entry.size() < 0;
-                boolean isDeleted = offset < log.startOffset() && (isExpired || offset < history.deletedBefore());
+                // The TierAudit looks for what a tiered log lacks.
+                boolean isDeleted = offset < log.startOffset()
+                        && (isExpired || offset < history.deletedBefore() || settings.hasTier());
                 if (!isPresent && !isDeleted && !(settings.topic().compacted() && isObsolete)) {
                     throw violation("lacks offset " + offset + " (key " + entry.key() + ") of " + batch);
                 }

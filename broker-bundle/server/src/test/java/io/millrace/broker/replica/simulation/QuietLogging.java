@@ -14,7 +14,10 @@ public final class QuietLogging extends TurboFilter {
     private static final ThreadLocal<Boolean> IS_QUIET = new InheritableThreadLocal<>();
 
     static {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new QuietLogging());
+        // While another thread initializes logging under this lock, the factory is a substitute.
+        synchronized (LoggerFactory.class) {
+            ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new QuietLogging());
+        }
     }
 
     public static void run(Runnable simulation) {

@@ -10,6 +10,7 @@ final class RealClients {
 
     private static final long IDEMPOTENT_PRODUCER = 1;
     private static final List<Long> TRANSACTIONAL_PRODUCERS = List.of(2L, 3L);
+    static final List<Long> PRODUCERS = List.of(1L, 2L, 3L);
 
     private final SimulatedCluster cluster;
     private final RealLogs logs;
@@ -50,10 +51,16 @@ final class RealClients {
         } else if (choice < 50) {
             retry(leader, last);
         } else if (choice < 52 && leader.log.config().deleted()) {
-            long offset = random.nextLong(leader.log.lastStableOffset() + 1);
+            // Most of a tiered log stays, so that there is a history to check.
+            long offset = random.nextLong(leader.log.lastStableOffset() + 1)
+                    / (logs.tier != null && random.nextInt(6) > 0 ? 8 : 1);
             cluster.trace(leader.machine.id, "deletes before offset %d of %s", offset, leader.log.topicPartition());
             leader.history.deleteBefore(offset);
-            leader.log.deleteBefore(offset);
+            if (leader.log.config().tiered()) {
+                logs.tier.deleteBefore(leader, offset);
+            } else {
+                leader.log.deleteBefore(offset);
+            }
         } else {
             append(
                     leader,

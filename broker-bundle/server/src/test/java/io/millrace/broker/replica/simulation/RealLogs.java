@@ -20,6 +20,9 @@ final class RealLogs implements DataPlane {
 
     final Clock clock;
     final StorageSettings settings;
+    /** Null in runs without one. */
+    final SimulatedTier tier;
+
     private final SimulatedCluster cluster;
     private final List<AppendHistory> histories;
     private final RealClients clients;
@@ -27,15 +30,17 @@ final class RealLogs implements DataPlane {
     /** The replicas that could lead when the invariants were last checked, by partition. */
     private final Map<Integer, Set<Integer>> eligible = new HashMap<>();
 
-    RealLogs(SimulatedCluster cluster) {
+    /** @param tierDefect null for a topic that is not tiered */
+    RealLogs(SimulatedCluster cluster, TierDefect tierDefect) {
         this.cluster = cluster;
         InstantSource time = () -> START.plusMillis(cluster.scheduler.now());
         this.clock = time.withZone(ZoneOffset.UTC);
-        this.settings = StorageSettings.draw(cluster.random);
+        this.settings = StorageSettings.draw(cluster.random, tierDefect != null);
         this.hasCrashes = cluster.random.nextBoolean();
         this.histories =
                 Stream.generate(AppendHistory::new).limit(cluster.partitions()).toList();
         this.clients = new RealClients(cluster, this);
+        this.tier = tierDefect == null ? null : new SimulatedTier(cluster, this, tierDefect);
         cluster.traceAll("%s", settings);
     }
 
@@ -64,6 +69,9 @@ final class RealLogs implements DataPlane {
 
     @Override
     public void startClients() {
+        if (tier != null) {
+            tier.start();
+        }
         clients.start();
         crashNext();
     }
@@ -122,13 +130,14 @@ final class RealLogs implements DataPlane {
                 .map(PartitionLog::endOffset)
                 .orElse(-1L);
         return state.replicas().stream()
-                .map(node -> of(cluster.machines.get(node)))
-                .allMatch(storage -> storage.log(partition).isPresent()
-                        && storage.replica(partition)
-                                .filter(replica -> replica.leaderEpoch() == state.leaderEpoch()
-                                        && replica.log.endOffset() == end
-                                        && replica.log.highWatermark() == end)
-                                .isPresent());
+                        .map(node -> of(cluster.machines.get(node)))
+                        .allMatch(storage -> storage.log(partition).isPresent()
+                                && storage.replica(partition)
+                                        .filter(replica -> replica.leaderEpoch() == state.leaderEpoch()
+                                                && replica.log.endOffset() == end
+                                                && replica.log.highWatermark() == end)
+                                        .isPresent())
+                && (tier == null || tier.isConverged(partition, cluster.machines.get(state.leader())));
     }
 
     @Override
@@ -138,6 +147,9 @@ final class RealLogs implements DataPlane {
                 RealStorage storage = of(cluster.machines.get(node));
                 storage.audit(storage.log(partition).orElseThrow());
             }
+        }
+        if (tier != null) {
+            tier.checkFinalState();
         }
     }
 }

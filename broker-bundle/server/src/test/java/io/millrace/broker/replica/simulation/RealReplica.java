@@ -14,6 +14,7 @@ import io.millrace.broker.replica.SteppedReplicas;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
@@ -80,6 +81,9 @@ final class RealReplica {
         PartitionState state = image.partition(topic, id.index());
         if (state.leader() == machine.id) {
             replicas.roles().becomeLeader(log, image, topic);
+            if (storage.tiers != null) {
+                storage.tiers.lead(log, state.leaderEpoch());
+            }
         } else {
             replicas.roles().becomeFollower(log, image, topic);
         }
@@ -94,6 +98,7 @@ final class RealReplica {
     /** Appends the batch, or repeats it if the log has it already. */
     void append(AppendedBatch batch, boolean acksAll) {
         CommitTracker commits = replicas.leader(id).orElseThrow();
+        int epoch = leaderEpoch;
         boolean isRetry = batch.baseOffset < log.endOffset();
         PartitionLog.Appended appended = log.append(
                 batch.content.toRecords(),
@@ -105,7 +110,7 @@ final class RealReplica {
             throw new Violation(machine + ", " + log.topicPartition() + ": " + batch + (isRetry ? ", repeated," : "")
                     + " gives " + appended);
         }
-        Runnable complete = () -> process.schedule(0, () -> acknowledge(commits, batch));
+        Runnable complete = () -> process.schedule(0, () -> acknowledge(commits, batch, epoch));
         if (acksAll && !log.whenDurable(batch.nextOffset, complete)) {
             complete.run();
         }
@@ -113,17 +118,22 @@ final class RealReplica {
         respondToParked();
     }
 
-    private void acknowledge(CommitTracker commits, AppendedBatch batch) {
+    private void acknowledge(CommitTracker commits, AppendedBatch batch, int epoch) {
         try {
             commits.await(batch.nextOffset);
             cluster.trace(machine.id, "acknowledges %s", batch);
-            history.acknowledge(batch);
+            history.acknowledge(batch, epoch);
             cluster.touch(id.index());
         } catch (NotLeaderOrFollowerException e) {
             cluster.trace(machine.id, "fails %s: %s", batch, e.getMessage());
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Completes when the followers have deleted the records too. */
+    CompletableFuture<Errors> awaitDeleted(long offset) {
+        return replicas.roles().onRecordsDeleted(log, offset);
     }
 
     void tick() {
@@ -135,7 +145,7 @@ final class RealReplica {
                     decision -> process.reply(
                             active.process, () -> replicas.onIsrChangeResponse(request, decision.error()))));
         });
-        if (cluster.scheduler.now() - lastFetchAt > TIMEOUT_MS) {
+        if (cluster.scheduler.now() - lastFetchAt > TIMEOUT_MS || replicas.isBootstrapping(id)) {
             fetch();
         }
         if (log.replica().damagedFrom().isPresent() && cluster.scheduler.now() >= nextLeaveIsrAt) {
@@ -216,7 +226,7 @@ final class RealReplica {
             trace("has applied " + reply);
         }
         storage.scheduleWrite();
-        return true;
+        return !replicas.isBootstrapping(id);
     }
 
     private void trace(String what) {

@@ -4,11 +4,13 @@ import io.millrace.broker.cluster.SimulatedEvidence;
 import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.control.StorageReport;
+import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.SteppedStore;
 import io.millrace.broker.log.clean.LogCleaner;
 import io.millrace.broker.log.file.DurableFile;
 import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.TieredTopics;
 import io.millrace.broker.replica.PartitionId;
 import io.millrace.broker.replica.SteppedReplicas;
 import io.millrace.testing.disk.SimulatedDisk;
@@ -48,6 +50,8 @@ final class RealStorage implements NodeStorage {
     private SteppedReplicas replicas;
     private LogCleaner cleaner;
     private boolean isWriteScheduled;
+    /** Null unless a process runs, and the run has a remote tier. */
+    NodeTiers tiers;
 
     RealStorage(Machine machine, RealLogs logs) {
         this.machine = machine;
@@ -64,12 +68,13 @@ final class RealStorage implements NodeStorage {
         if (cluster.partitions() == 1 && logs.crashesDuringWork() && cluster.random.nextInt(4) == 0) {
             crashSoon();
         }
+        tiers = logs.tier == null ? null : new NodeTiers(process, logs.tier);
         run(() -> {
             store = new SteppedStore(
                     logDirectory(data), logs.settings.store(), logs.clock, process::schedule, machine::diskDelay);
             evidence = new SimulatedEvidence(data, store.store());
             replicas =
-                    new SteppedReplicas(machine.id, cluster.maxLagMs, logs.settings.maxFetchBytes(), null, logs.clock);
+                    new SteppedReplicas(machine.id, cluster.maxLagMs, logs.settings.maxFetchBytes(), tiers, logs.clock);
             store.store().logs().stream()
                     .sorted(Comparator.comparingInt(log -> log.topicPartition().partition()))
                     .forEach(this::audit);
@@ -149,6 +154,10 @@ final class RealStorage implements NodeStorage {
     }
 
     private void forgetProcess() {
+        if (tiers != null) {
+            tiers.kill();
+        }
+        tiers = null;
         if (cleaner != null) {
             cleaner.close();
         }
@@ -207,12 +216,19 @@ final class RealStorage implements NodeStorage {
 
     @Override
     public void applyImage(ClusterImage image) {
+        if (tiers != null) {
+            tiers.applyImage(image);
+        }
+        LogConfig config = logs.settings.topic(TieredTopics.any(image));
         image.topic(SimulatedCluster.TOPIC).ifPresent(topic -> {
             for (int index = 0; index < topic.partitions(); index++) {
                 TopicPartition partition = new TopicPartition(topic.name(), index);
                 if (image.partition(topic, index).replicas().contains(machine.id)) {
-                    hosted.computeIfAbsent(index, _ -> host(partition, topic.id()))
-                            .applyImage(image, topic);
+                    RealReplica replica = hosted.computeIfAbsent(index, _ -> host(partition, topic.id(), config));
+                    if (replica.log.config().tiered() != config.tiered()) {
+                        replica.log.reconfigure(config);
+                    }
+                    replica.applyImage(image, topic);
                 } else {
                     hosted.remove(index);
                     replicas.roles().stopReplica(partition);
@@ -223,10 +239,9 @@ final class RealStorage implements NodeStorage {
         });
     }
 
-    private RealReplica host(TopicPartition partition, Uuid topicId) {
-        PartitionLog log = store.store()
-                .reopen(List.of(partition), topicId, logs.settings.topic())
-                .getFirst();
+    private RealReplica host(TopicPartition partition, Uuid topicId, LogConfig config) {
+        PartitionLog log =
+                store.store().reopen(List.of(partition), topicId, config).getFirst();
         return new RealReplica(this, machine.process, replicas, log, logs.history(partition.partition()));
     }
 
@@ -260,6 +275,9 @@ final class RealStorage implements NodeStorage {
     @Override
     public void tick() {
         hosted.values().forEach(RealReplica::tick);
+        if (tiers != null) {
+            tiers.tick();
+        }
         if (!hosted.isEmpty() && logs.settings.topic().compacted() && cluster.random.nextInt(10) == 0) {
             clean();
         }
@@ -303,6 +321,9 @@ final class RealStorage implements NodeStorage {
         LogAudit audit = new LogAudit(machine, log, logs.history(partition));
         if (logs.mayLead(machine, partition)) {
             audit.checkComplete(logs.settings, logs.clock.millis());
+        }
+        if (logs.tier != null) {
+            logs.tier.audit(partition).checkReplica(machine, log);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 /**
  * Runs the simulation. {@code ReplicationSimulation COUNT [MODE]} runs COUNT seeds, starting at {@code -Dseed}.
  * {@code ReplicationSimulation seed SEED [MODE]} runs one seed and prints every event. The logs are real, unless MODE
- * names a {@link Defect}, or {@code NONE}, for the model.
+ * names a {@link Defect}, or {@code NONE}, for the model. {@code TIERED} adds the real uploader to real logs.
  */
 public final class ReplicationSimulation {
 
@@ -30,7 +30,8 @@ public final class ReplicationSimulation {
         }
     }
 
-    static final Scenario REAL_LOGS = (seed, trace) -> new SimulatedCluster(seed, Defect.NONE, trace, RealLogs::new);
+    static final Scenario REAL_LOGS =
+            (seed, trace) -> new SimulatedCluster(seed, Defect.NONE, trace, cluster -> new RealLogs(cluster, null));
 
     private ReplicationSimulation() {}
 
@@ -38,10 +39,19 @@ public final class ReplicationSimulation {
         return (seed, trace) -> new SimulatedCluster(seed, defect, trace, ModelLogs::new);
     }
 
+    static Scenario tiered(TierDefect defect) {
+        return (seed, trace) ->
+                new SimulatedCluster(seed, Defect.NONE, trace, cluster -> new RealLogs(cluster, defect));
+    }
+
+    private static Scenario named(String mode) {
+        return mode.equals("TIERED") ? tiered(TierDefect.NONE) : modelLogs(Defect.valueOf(mode));
+    }
+
     public static void main(String[] arguments) {
         boolean isSingleSeed = arguments[0].equals("seed");
         int mode = isSingleSeed ? 2 : 1;
-        Scenario scenario = arguments.length > mode ? modelLogs(Defect.valueOf(arguments[mode])) : REAL_LOGS;
+        Scenario scenario = arguments.length > mode ? named(arguments[mode]) : REAL_LOGS;
         if (isSingleSeed) {
             List<String> trace = new ArrayList<>();
             Optional<Violation> violation = scenario.run(Long.parseLong(arguments[1]), trace);

@@ -37,6 +37,35 @@ class ReplicationSimulationTest {
         assertClean(ReplicationSimulation.REAL_LOGS, LongStream.range(first, first + Seed.count(30)));
     }
 
+    @Test
+    void tieredLogsLoseNothingThroughStoreFaultsAndUncleanElections() {
+        assertClean(ReplicationSimulation.tiered(TierDefect.NONE), LongStream.range(first, first + Seed.count(30)));
+    }
+
+    @Test
+    @Tag(Suite.SEARCH)
+    void theTieredSeedsReachBootstrapsCutBacksAndOrphans() {
+        Set<SimulatedTier.Event> missing = EnumSet.allOf(SimulatedTier.Event.class);
+        for (long seed = 1; seed <= 30 && !missing.isEmpty(); seed++) {
+            SimulatedCluster cluster =
+                    ReplicationSimulation.tiered(TierDefect.NONE).create(seed, null);
+            QuietLogging.run(cluster::run);
+            missing.removeAll(((RealLogs) cluster.dataPlane).tier.events);
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag(Suite.SEARCH)
+    void everyDefectOfTheRemoteTierIsFound(TierDefect defect) {
+        assertThat(LongStream.range(0, 200)
+                        .anyMatch(seed -> ReplicationSimulation.tiered(defect)
+                                .run(seed, null)
+                                .isPresent()))
+                .isTrue();
+    }
+
     private static void assertClean(ReplicationSimulation.Scenario scenario, LongStream seeds) {
         seeds.parallel()
                 .filter(seed -> scenario.run(seed, null).isPresent())
@@ -88,8 +117,10 @@ class ReplicationSimulationTest {
 
     @Test
     void aSeedAlwaysProducesTheSameTrace() {
-        for (ReplicationSimulation.Scenario scenario :
-                List.of(ReplicationSimulation.modelLogs(Defect.NONE), ReplicationSimulation.REAL_LOGS)) {
+        for (ReplicationSimulation.Scenario scenario : List.of(
+                ReplicationSimulation.modelLogs(Defect.NONE),
+                ReplicationSimulation.REAL_LOGS,
+                ReplicationSimulation.tiered(TierDefect.NONE))) {
             List<String> once = new ArrayList<>();
             List<String> again = new ArrayList<>();
             scenario.run(first, once);

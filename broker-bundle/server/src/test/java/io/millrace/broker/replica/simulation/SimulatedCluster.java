@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -150,7 +151,7 @@ final class SimulatedCluster {
                 .sendToController(controller -> controller.submit(_ -> new Decision(Errors.NONE, records), _ -> {}));
     }
 
-    private void runUntil(java.util.function.BooleanSupplier reached, String what) {
+    void runUntil(BooleanSupplier reached, String what) {
         long end = scheduler.now() + RECOVERY_MS;
         while (!reached.getAsBoolean()) {
             if (!step(end)) {

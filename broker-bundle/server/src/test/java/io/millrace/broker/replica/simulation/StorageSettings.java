@@ -14,6 +14,7 @@ import java.util.TreeMap;
  *
  * @param retentionMs negative if the topic keeps its records
  * @param hasTimestamps false if no record has one, so that retention goes by the files
+ * @param tierOverrides the topic's settings once it is tiered; empty if it never is
  */
 record StorageSettings(
         LogConfig topic,
@@ -21,11 +22,12 @@ record StorageSettings(
         CleanerConfig cleaner,
         long retentionMs,
         boolean hasTimestamps,
-        int maxFetchBytes) {
+        int maxFetchBytes,
+        Map<String, String> tierOverrides) {
 
-    static StorageSettings draw(Random random) {
-        String policy = oneOf(random, "compact", "compact", "compact,delete", "delete");
-        long retentionMs = policy.contains("delete") ? oneOf(random, -1L, 1_500L, 5_000L) : -1;
+    static StorageSettings draw(Random random, boolean hasTier) {
+        String policy = hasTier ? "delete" : oneOf(random, "compact", "compact", "compact,delete", "delete");
+        long retentionMs = policy.contains("delete") ? oneOf(random, -1L, hasTier ? -1L : 1_500L, 5_000L) : -1;
         LogConfig topic = LogConfig.of(Map.of(
                 "cleanup.policy", policy,
                 "retention.ms", Long.toString(retentionMs),
@@ -53,7 +55,33 @@ record StorageSettings(
                 Double.MAX_VALUE,
                 Duration.ofSeconds(1));
         return new StorageSettings(
-                topic, store, cleaner, retentionMs, random.nextInt(6) > 0, oneOf(random, 100, 1_000, 100_000));
+                topic,
+                store,
+                cleaner,
+                retentionMs,
+                random.nextInt(6) > 0,
+                oneOf(random, 100, 1_000, 100_000),
+                hasTier ? drawTier(random) : Map.of());
+    }
+
+    private static Map<String, String> drawTier(Random random) {
+        return Map.of(
+                "remote.storage.enable", "true",
+                "local.retention.ms", oneOf(random, "0", "0", "1000", "-2"),
+                "local.retention.bytes", oneOf(random, "0", "3000"));
+    }
+
+    boolean hasTier() {
+        return !tierOverrides.isEmpty();
+    }
+
+    LogConfig topic(boolean isTiered) {
+        if (!isTiered) {
+            return topic;
+        }
+        Map<String, String> all = new TreeMap<>(topic.overrides());
+        all.putAll(tierOverrides);
+        return LogConfig.of(all);
     }
 
     @SafeVarargs
@@ -63,7 +91,7 @@ record StorageSettings(
 
     @Override
     public String toString() {
-        return new TreeMap<>(topic.overrides()) + " " + store + " " + cleaner + ", timestamps: " + hasTimestamps
-                + ", fetches of " + maxFetchBytes;
+        return new TreeMap<>(topic(hasTier()).overrides()) + " " + store + " " + cleaner + ", timestamps: "
+                + hasTimestamps + ", fetches of " + maxFetchBytes;
     }
 }
