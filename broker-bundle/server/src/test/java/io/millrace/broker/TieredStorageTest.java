@@ -186,6 +186,19 @@ class TieredStorageTest {
     }
 
     @Test
+    void aLostLocalLogContinuesAfterTheRemoteRecords() throws Exception {
+        start();
+        offload(4);
+        stop();
+        Files.move(directory.resolve("data/logs/events-0"), directory.resolve("lost"));
+
+        start();
+        produce(2);
+
+        assertReads(0, 5);
+    }
+
+    @Test
     void compactedAndInternalTopicsAreNeverTiered() throws Exception {
         start();
         assertRejected(() -> create(TIERED, "cleanup.policy=compact,delete"), "compacted topics cannot be tiered");

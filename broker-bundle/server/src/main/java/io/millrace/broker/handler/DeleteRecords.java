@@ -34,8 +34,8 @@ final class DeleteRecords implements Handler {
 
     private final ClusterMetadata metadata;
 
-    /** Of one partition, whose leader has done its part. */
-    private record Deletion(DeleteRecordsPartitionResult result, CompletableFuture<Errors> replicated) {
+    /** Of one partition. */
+    private record Deletion(DeleteRecordsPartitionResult result, CompletableFuture<Long> start, CompletableFuture<Errors> replicated) {
 
         void await(long deadline) throws InterruptedException {
             Errors error;
@@ -46,9 +46,11 @@ final class DeleteRecords implements Handler {
             } catch (ExecutionException impossible) {
                 throw new IllegalStateException(impossible);
             }
-            if (error != Errors.NONE) {
-                result.setErrorCode(error.code()).setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK);
-            }
+            answer(error);
+        }
+
+        void answer(Errors error) {
+            result.setErrorCode(error.code()).setLowWatermark(error == Errors.NONE ? start.join() : DeleteRecordsResponse.INVALID_LOW_WATERMARK);
         }
     }
 
@@ -75,6 +77,7 @@ final class DeleteRecords implements Handler {
             response.topics().add(result);
         }
         if (deletions.stream().allMatch(deletion -> deletion.replicated.getNow(null) == Errors.NONE)) {
+            deletions.forEach(deletion -> deletion.answer(Errors.NONE));
             return Answer.now(new DeleteRecordsResponse(response));
         }
         return () -> {
@@ -102,8 +105,8 @@ final class DeleteRecords implements Handler {
             if (before < 0 || before > high) {
                 throw new OffsetOutOfRangeException(partition + " has high watermark " + high + "; cannot delete records before offset " + before);
             }
-            result.setLowWatermark(before <= log.startOffset() ? log.startOffset() : log.deleteBefore(before));
-            deletions.add(new Deletion(result, metadata.deleted(log, before)));
+            CompletableFuture<Long> start = log.deleteBeforeAsync(before);
+            deletions.add(new Deletion(result, start, start.thenCompose(_ -> metadata.deleted(log, before)).exceptionally(Errors::forException)));
             return result;
         } catch (RuntimeException refused) {
             return result.setErrorCode(Failure.of(call, partition, refused).code());

@@ -87,7 +87,9 @@ public final class ConfigChanges {
             if (resource.type() == ConfigResource.Type.BROKER) {
                 NodeSettings next = publisher.settingsFor(image.resources().with(resource, config));
                 TopicDefaults.of(next).check(Map.of());
-                TieredTopics.checkDefaults(image, next);
+                if (!next.topicDefaults().equals(publisher.settings().topicDefaults())) {
+                    TieredTopics.checkDefaults(image, next);
+                }
                 publisher.check(next);
             }
         } catch (InvalidConfigurationException e) {

@@ -32,14 +32,22 @@ final class DeletedTopics {
             throws IOException {
         topics.keySet().retainAll(deleted);
         deleted.forEach(id -> topics.putIfAbsent(id, new Schedule(now, TierPolicy.plus(now, delayMs))));
+        IOException failure = null;
         for (Uuid id : deleted) {
             Schedule schedule = topics.get(id);
             if (now >= schedule.dueAt) {
-                if (sweep(store, id) && now - schedule.since >= Sweeper.LATE_WRITE_MS) {
-                    forget.accept(id);
+                try {
+                    if (sweep(store, id) && now - schedule.since >= Sweeper.LATE_WRITE_MS) {
+                        forget.accept(id);
+                    }
+                    topics.put(id, new Schedule(schedule.since, Sweeper.recheckAt(schedule.since, now)));
+                } catch (IOException e) {
+                    failure = e;
                 }
-                topics.put(id, new Schedule(schedule.since, Sweeper.recheckAt(schedule.since, now)));
             }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

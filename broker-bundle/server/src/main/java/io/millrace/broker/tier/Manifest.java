@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param generation how often tiered storage had been switched off or on again for the topic
  * @param startOffset the log start offset over both tiers; may be inside the first segment, or beyond the last
  * @param segments all that end after the start offset, including those in pages; in order and without overlap
- * @param epochs the leader epochs of the records in the segments, in order
+ * @param epochs the leader epochs up to the last segment, in order
  * @param pages hold the first segments, in order; may be empty, however many segments there are
  */
 public record Manifest(
@@ -119,17 +119,13 @@ public record Manifest(
     }
 
     Manifest startAt(long offset) {
-        List<RemoteSegment> kept = from(offset);
-        int first = epochAt(offset);
         return new Manifest(
                 sequence,
                 leaderEpoch,
                 generation,
                 offset,
-                kept,
-                epochs.stream()
-                        .filter(epoch -> !kept.isEmpty() && epoch.epoch() >= first)
-                        .toList(),
+                from(offset),
+                epochs,
                 pages.stream().filter(page -> page.endOffset > offset).toList());
     }
 

@@ -20,24 +20,22 @@ final class ManifestWriter {
     private final int leaderEpoch;
     private final Uploader.Host host;
     private final Sweeper sweeper;
-    private final Runnable requireLeader;
+    private final Leadership leadership;
     private final Consumer<Manifest> publish;
     /** Null before the first write, and after one whose outcome is unknown. */
     private Manifest.Stored stored;
 
-    /** @param requireLeader throws if the leadership has ended, so that what was read of the log may not be valid */
     ManifestWriter(
             PartitionKeys keys,
-            int leaderEpoch,
+            Leadership leadership,
             Uploader.Host host,
             Sweeper sweeper,
-            Runnable requireLeader,
             Consumer<Manifest> publish) {
         this.keys = keys;
-        this.leaderEpoch = leaderEpoch;
+        this.leaderEpoch = leadership.epoch();
         this.host = host;
         this.sweeper = sweeper;
-        this.requireLeader = requireLeader;
+        this.leadership = leadership;
         this.publish = publish;
     }
 
@@ -56,8 +54,9 @@ final class ManifestWriter {
      *
      * @return whether the manifest is a new one
      */
-    boolean takeOver(PartitionLog log, TieredTopics.State state, long deleteDelayMs) throws IOException {
+    boolean takeOver(TieredTopics.State state, long deleteDelayMs) throws IOException {
         stored = null;
+        PartitionLog log = leadership.log();
         ObjectStore store = host.store();
         Optional<Manifest.Stored> object = Manifest.load(store, keys);
         Manifest found = object.map(Manifest.Stored::manifest).orElse(Manifest.empty(0));
@@ -72,6 +71,13 @@ final class ManifestWriter {
             throw new IOException("the manifest " + keys.manifest() + " is missing in " + store.url()
                     + "; correct remote.storage.url, or restore the objects");
         }
+        if (state.hasManifest() && log.endOffset() == 0 && found.endOffset() > 0) {
+            LOG.warn(
+                    "{}: the local log is lost; continuing at offset {}, after the remote records",
+                    log.topicPartition(),
+                    found.endOffset());
+            leadership.restartWith(RemoteStateLoader.read(store, keys, leaderEpoch, found.endOffset()));
+        }
         Manifest agreed = isNew ? found : cutBack(found, log);
         Manifest fitted = isNew ? Manifest.empty(log.startOffset()) : agreed;
         if (!state.hasManifest() && fitted.endOffset() < log.startOffset()) {
@@ -79,7 +85,7 @@ final class ManifestWriter {
             fitted = fitted.startAt(log.startOffset());
         }
         Manifest next = fitted.next(found.sequence() + 1, leaderEpoch, state.generation());
-        requireLeader.run();
+        leadership.require();
         // Readers need not wait for the write, which a read-only store refuses.
         publish.accept(next);
         host.checkStore();
@@ -94,7 +100,7 @@ final class ManifestWriter {
                     found.endOffset() - 1,
                     sweeper.keepTruncated(store, found, dropped, host.now()));
         }
-        if (object.isPresent()) {
+        if (object.isPresent() || state.generation() > 0) {
             sweeper.suspectOrphans(host.now(), deleteDelayMs);
         }
         write(next, object.map(Manifest.Stored::version).orElse(null));
@@ -148,7 +154,7 @@ final class ManifestWriter {
     }
 
     private void write(Manifest next, String expected) throws IOException {
-        requireLeader.run();
+        leadership.require();
         stored = null;
         String version = host.store()
                 .compareAndSet(keys.manifest(), expected, next.encode())

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,10 +55,10 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     /** The owners of the tasks that are queued or running; each has at most one. */
     private final Set<Object> busy = ConcurrentHashMap.newKeySet();
 
-    private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("tier-ticker").daemon().factory());
-    private final ExecutorService control = pool("tier-control-", CONTROL_THREADS);
-    private final ExecutorService copiers;
+    private final ScheduledExecutorService ticker = Executors.newScheduledThreadPool(
+            2, Thread.ofPlatform().name("tier-timer-", 0).daemon().factory());
+    private final ThreadPoolExecutor control = pool("tier-control-", CONTROL_THREADS);
+    private final ThreadPoolExecutor copiers;
     private final long copyBytesPerSecond;
     /** When the bytes that were sent so far are paid for, by {@link System#nanoTime}. */
     private final AtomicLong copyBudgetAt = new AtomicLong(System.nanoTime());
@@ -71,7 +70,7 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     public NodeTiers(ClusterMetadata metadata, ObjectStore store, Path cache, Clock clock) {
         this.metadata = metadata;
         this.clock = clock;
-        this.access = new StoreAccess(store, () -> TieredTopics.anyHasManifest(metadata.image()), clock);
+        this.access = new StoreAccess(store, () -> TieredTopics.anyHasManifest(metadata.image()), clock::millis);
         this.deletedTopics = new DeletedTopics(metadata.clusterId());
         NodeSettings settings = metadata.settings();
         int threads = (int) settings.number("remote.log.manager.copier.thread.pool.size");
@@ -88,7 +87,7 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
         return remoteStates;
     }
 
-    private static ExecutorService pool(String name, int threads) {
+    private static ThreadPoolExecutor pool(String name, int threads) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
                 threads,
@@ -102,15 +101,20 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     }
 
     /** Begins to use the store. Does not block. */
-    @SuppressWarnings("FutureReturnValueIgnored") // The task catches everything.
+    @SuppressWarnings("FutureReturnValueIgnored") // The tasks catch everything.
     public void start() {
         ticker.scheduleWithFixedDelay(() -> guarded(this::tick), 0, TICK_MS, TimeUnit.MILLISECONDS);
+        if (access.isConfigured()) {
+            // Not in the pool, where it would queue behind the requests that hang.
+            ticker.scheduleWithFixedDelay(
+                    () -> guarded(() -> access.probeIfDue(control.getActiveCount() + copiers.getActiveCount() > 0)),
+                    0,
+                    2 * TICK_MS,
+                    TimeUnit.MILLISECONDS);
+        }
     }
 
     private void tick() {
-        if (access.isProbeDue(now())) {
-            submit(access, access::probeIfDue, () -> {});
-        }
         if (ticks++ % 10 == 0 && access.isConfigured() && now() >= deletionRetry.retryAt()) {
             List<Uuid> deleted = deletedTopicsOfThisNode();
             if (deleted.isEmpty()) {

@@ -91,6 +91,7 @@ final class TieredLog extends ForwardingLog {
     @Override
     public Appended append(
             MemoryRecords records, Origin origin, int leaderEpoch, boolean durable, Verification verification) {
+        requireEnd();
         Appended done = local.append(records, origin, leaderEpoch, durable, verification);
         return tier.isEnabled()
                 ? new Appended(
@@ -102,11 +103,36 @@ final class TieredLog extends ForwardingLog {
                 : done;
     }
 
+    /** The uploader restarts a lost log at the tiered end before it publishes the manifest. */
+    private boolean awaitsRestart() {
+        return local.endOffset() == 0 && knownStartOffset() < 0;
+    }
+
+    private void requireEnd() {
+        if (awaitsRestart()) {
+            manifest();
+        }
+    }
+
+    @Override
+    public boolean knowsEnd() {
+        return !awaitsRestart() && local.knowsEnd();
+    }
+
+    @Override
+    public CompletableFuture<Long> deleteBeforeAsync(long offset) {
+        if (!tier.isEnabled()) {
+            return local.deleteBeforeAsync(offset);
+        }
+        long start = knownStartOffset();
+        return offset <= start ? CompletableFuture.completedFuture(start) : tier.deleteBefore(offset);
+    }
+
     /** Waits for the store if the topic is tiered. */
     @Override
     public long deleteBefore(long offset) {
         try {
-            return tier.isEnabled() ? tier.deleteBefore(offset).join() : local.deleteBefore(offset);
+            return deleteBeforeAsync(offset).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
@@ -125,6 +151,7 @@ final class TieredLog extends ForwardingLog {
     private record Limits(int maxBytes, long maxOffset, boolean minOneBatch, boolean committed) {}
 
     private Committed read(long offset, Limits limits) {
+        requireEnd();
         for (long from = offset; ; ) {
             boolean isLocal = from >= local.startOffset();
             long start = knownStartOffset();
@@ -316,6 +343,7 @@ final class TieredLog extends ForwardingLog {
     /** The local log may lack the epochs before its start offset, and may have some before the log start offset. */
     @Override
     public EpochEnd endOfEpoch(int leaderEpoch) {
+        requireEnd();
         EpochEnd end = local.endOfEpoch(leaderEpoch);
         int firstLocal = local.epochAt(local.startOffset());
         if (!tier.isEnabled() || end.leaderEpoch() < 0 || (firstLocal >= 0 && leaderEpoch >= firstLocal)) {

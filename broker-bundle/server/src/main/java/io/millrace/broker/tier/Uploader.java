@@ -79,7 +79,7 @@ public final class Uploader implements TieredPartition {
     private record Seen(State state, LogConfig config, long closedEnd, long endOffset, long time) {}
 
     private final PartitionLog log;
-    private final int leaderEpoch;
+    private final Leadership leadership;
     private final PartitionKeys keys;
     private final Supplier<State> state;
     private final Host host;
@@ -90,10 +90,7 @@ public final class Uploader implements TieredPartition {
     private final Retry stepRetry = new Retry();
     private final Retry uploadRetry = new Retry();
     private final Retry sweepRetry = new Retry();
-    /** Held for a local deletion, so that none follows the end of the leadership. */
-    private final Object leading = new Object();
 
-    private volatile boolean closed;
     private volatile Manifest loaded;
     private volatile Upload upload;
     private volatile Backlog backlog;
@@ -103,19 +100,19 @@ public final class Uploader implements TieredPartition {
     /** @param state what the newest metadata says of the partition; quick */
     public Uploader(PartitionLog local, int leaderEpoch, PartitionKeys keys, Supplier<State> state, Host host) {
         this.log = local;
-        this.leaderEpoch = leaderEpoch;
+        this.leadership = new Leadership(local, leaderEpoch);
         this.keys = keys;
         this.state = state;
         this.host = host;
         this.sweeper = new Sweeper(keys);
-        this.writer = new ManifestWriter(keys, leaderEpoch, host, sweeper, this::requireLeader, this::publish);
+        this.writer = new ManifestWriter(keys, leadership, host, sweeper, this::publish);
     }
 
     /** Returns whether a step has anything to do. Quick. */
     @SuppressWarnings("ReferenceEquality") // Comparing all settings would not be quick.
     public boolean isDue(long now) {
-        if (closed || !deletions.isEmpty()) {
-            return !closed;
+        if (leadership.hasEnded() || !deletions.isEmpty()) {
+            return !leadership.hasEnded();
         }
         State current = state.get();
         if (!current.usesStore() || now < stepRetry.retryAt() || !log.isOnline()) {
@@ -151,7 +148,7 @@ public final class Uploader implements TieredPartition {
     }
 
     private void advance(List<Deletion> requested) throws IOException {
-        requireLeader();
+        leadership.require();
         LocalTier local = LocalTier.of(log);
         Seen now = new Seen(state.get(), log.config(), local.closedEnd(), log.endOffset(), host.now());
         TierLimits limits = TierLimits.of(now.config);
@@ -161,20 +158,23 @@ public final class Uploader implements TieredPartition {
         if (!enabled) {
             backlog = null;
             uploadRetry.succeeded();
-            requested.forEach(deletion -> deletion.done.complete(deleteLocally(deletion.offset)));
+            requested.forEach(deletion -> deletion.done.complete(leadership.deleteBefore(deletion.offset)));
         }
         // The log gets a change of its settings just after the metadata does.
         if (!now.state.usesStore() || now.state.enabled() != now.config.tiered()) {
             return;
         }
-        if (!writer.owns(now.state.generation()) && writer.takeOver(log, now.state, limits.deleteDelayMs())) {
+        if (!writer.owns(now.state.generation()) && writer.takeOver(now.state, limits.deleteDelayMs())) {
             // Its objects may have gone with the old manifest.
             upload = null;
         }
         finishUpload(limits);
         if (enabled) {
-            retain(local, limits, now, requested);
-            startUpload(policy(local, limits), local, now.closedEnd);
+            expire(policy(local, limits), requested);
+            TierPolicy policy = policy(local, limits);
+            // First, because a full disk or a lost quorum fails the local deletion.
+            startUpload(policy, local, now.closedEnd);
+            trim(policy, now.state, requested);
         }
         sweep(limits);
     }
@@ -185,35 +185,35 @@ public final class Uploader implements TieredPartition {
         return new TierPolicy(limits, manifest, pending, local.stableEnd(), host.now());
     }
 
-    private void retain(LocalTier local, TierLimits limits, Seen now, List<Deletion> requested) throws IOException {
-        TierPolicy.Start expired = policy(local, limits).logStart();
+    /** Moves the manifest's start offset. */
+    private void expire(TierPolicy policy, List<Deletion> requested) throws IOException {
+        TierPolicy.Start expired = policy.logStart();
         long start = requested.stream().mapToLong(Deletion::offset).reduce(expired.offset(), Math::max);
-        if (start > writer.manifest().startOffset()) {
-            writer.startAt(start, limits.deleteDelayMs());
+        if (start > policy.manifest().startOffset()) {
+            writer.startAt(start, policy.limits().deleteDelayMs());
             dueAt = 0;
         }
-        // A new leader's high watermark may be behind its predecessor's.
-        if (start <= log.highWatermark()) {
-            deleteLocally(start);
-        } else {
-            dueBy(now.time);
-        }
-        requested.forEach(deletion -> deletion.done.complete(start));
-        TierPolicy.Start localStart = policy(local, limits).localStart(Math.max(start, log.startOffset()));
-        if (localStart.offset() > start) {
-            if (!now.state.hasManifest()) {
-                host.recordManifest(keys, now.state.generation());
-            }
-            deleteLocally(localStart.offset());
-        }
-        dueBy(Math.min(expired.reviewAt(), localStart.reviewAt()));
+        dueBy(expired.reviewAt());
     }
 
-    private long deleteLocally(long offset) {
-        synchronized (leading) {
-            requireLeader();
-            return offset > log.startOffset() ? log.deleteBefore(offset) : log.startOffset();
+    /** Moves the local start offset, to the manifest's or by local retention. */
+    private void trim(TierPolicy policy, State current, List<Deletion> requested) {
+        long start = policy.manifest().startOffset();
+        // A new leader's high watermark may be behind its predecessor's.
+        if (start <= Math.max(log.highWatermark(), log.startOffset())) {
+            leadership.deleteBefore(start);
+        } else {
+            dueBy(policy.now());
         }
+        requested.forEach(deletion -> deletion.done.complete(start));
+        TierPolicy.Start retained = policy.localStart(Math.max(start, log.startOffset()));
+        if (retained.offset() > start) {
+            if (!current.hasManifest()) {
+                host.recordManifest(keys, current.generation());
+            }
+            leadership.deleteBefore(retained.offset());
+        }
+        dueBy(retained.reviewAt());
     }
 
     private void startUpload(TierPolicy policy, LocalTier local, long closedEnd) throws IOException {
@@ -237,14 +237,14 @@ public final class Uploader implements TieredPartition {
             return;
         }
         ObjectStore store = host.store();
-        String name = RemoteSegment.name(first.baseOffset(), first.endOffset(), leaderEpoch, host.unique());
+        String name = RemoteSegment.name(first.baseOffset(), first.endOffset(), leadership.epoch(), host.unique());
         Upload started = new Upload(name, new CompletableFuture<>());
         upload = started;
         host.execute(() -> {
             try {
-                requireLeader();
+                leadership.require();
                 started.result.complete(SegmentUpload.run(store, keys, name, local, first, bytes -> {
-                    requireLeader();
+                    leadership.require();
                     host.throttle(bytes);
                 }));
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
@@ -298,21 +298,10 @@ public final class Uploader implements TieredPartition {
         if (loaded != null) {
             sweeper.suspectOrphans(now, TierLimits.of(log.config()).deleteDelayMs());
         }
-        if (retry.failed(cause, now) && !closed) {
+        if (retry.failed(cause, now) && !leadership.hasEnded()) {
             LOG.warn("{}: tiered storage failed, and will retry: {}", log.topicPartition(), cause.toString());
         }
         LOG.debug("{}: tiered storage failed", log.topicPartition(), cause);
-    }
-
-    private void requireLeader() {
-        if (closed) {
-            throw resigned();
-        }
-    }
-
-    private NotLeaderOrFollowerException resigned() {
-        return new NotLeaderOrFollowerException(
-                log.topicPartition() + ": this node no longer leads in epoch " + leaderEpoch);
     }
 
     private void publish(Manifest manifest) {
@@ -326,10 +315,8 @@ public final class Uploader implements TieredPartition {
 
     /** Ends the leadership. Call before the log follows another leader. Does not wait for the store. */
     public void close() {
-        synchronized (leading) {
-            closed = true;
-        }
-        deletions.forEach(deletion -> deletion.done.completeExceptionally(resigned()));
+        leadership.end();
+        deletions.forEach(deletion -> deletion.done.completeExceptionally(leadership.lost()));
     }
 
     PartitionLog log() {
@@ -337,7 +324,7 @@ public final class Uploader implements TieredPartition {
     }
 
     int leaderEpoch() {
-        return leaderEpoch;
+        return leadership.epoch();
     }
 
     @Override
@@ -401,8 +388,8 @@ public final class Uploader implements TieredPartition {
     public CompletableFuture<Long> deleteBefore(long offset) {
         Deletion deletion = new Deletion(offset, new CompletableFuture<>());
         deletions.add(deletion);
-        if (closed) {
-            deletion.done.completeExceptionally(resigned());
+        if (leadership.hasEnded()) {
+            deletion.done.completeExceptionally(leadership.lost());
         }
         host.wake(this);
         return deletion.done;

@@ -39,7 +39,7 @@ class MetadataVersionTest {
         return image.with(MetadataVersion.upgrade(image));
     }
 
-    private static MetadataRecord node(int id, int version) {
+    static MetadataRecord node(int id, int version) {
         return new MetadataRecord.NodeRegistered(
                 id, version, new Uuid(version, id), List.of(), null, List.of(), Map.of(MetadataVersion.FEATURE, (short)
                         version));

@@ -1,5 +1,8 @@
 package io.millrace.broker.log;
 
+import io.millrace.broker.log.follow.CommitTracker;
+import io.millrace.broker.log.follow.LogState;
+import io.millrace.broker.log.follow.ReplicaRole;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,6 +49,7 @@ public final class LocalTier {
     private final LogOffsets offsets;
     private final LogTail tail;
     private final LeaderEpochs epochs;
+    private final ReplicaRole role;
 
     LocalTier(
             SegmentedLog log,
@@ -53,13 +57,15 @@ public final class LocalTier {
             Segments segments,
             LogOffsets offsets,
             LogTail tail,
-            LeaderEpochs epochs) {
+            LeaderEpochs epochs,
+            ReplicaRole role) {
         this.log = log;
         this.locks = locks;
         this.segments = segments;
         this.offsets = offsets;
         this.tail = tail;
         this.epochs = epochs;
+        this.role = role;
     }
 
     /** @throws KafkaStorageException if the log is offline */
@@ -130,6 +136,16 @@ public final class LocalTier {
                     extent, FileChannel.open(segment.logFile()), position, aborted, epochs.before(end), producers);
         } finally {
             locks.renaming().unlock();
+        }
+    }
+
+    /** Restarts the empty log of a leader with the state at the tiered end. Nothing may be appended meanwhile. */
+    public void restartWith(LogState state, int leaderEpoch) {
+        log.replica().restartWith(state);
+        log.lead(leaderEpoch);
+        CommitTracker commitment = role.commitTracker();
+        if (commitment != null) {
+            commitment.appended(true);
         }
     }
 

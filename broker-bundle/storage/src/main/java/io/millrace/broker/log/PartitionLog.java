@@ -5,6 +5,7 @@ import io.millrace.broker.log.follow.ReplicaStorage;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -223,6 +224,11 @@ public interface PartitionLog {
 
     /** Removes what is before the offset, durably. @return the new start offset */
     long deleteBefore(long offset);
+
+    /** As {@link #deleteBefore}, without waiting for a remote store. */
+    default CompletableFuture<Long> deleteBeforeAsync(long offset) {
+        return CompletableFuture.completedFuture(offset <= startOffset() ? startOffset() : deleteBefore(offset));
+    }
 
     /** Bytes on disk. */
     long size();

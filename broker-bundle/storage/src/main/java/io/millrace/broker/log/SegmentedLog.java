@@ -492,7 +492,7 @@ final class SegmentedLog implements PartitionLog {
     }
 
     LocalTier localTier() {
-        return new LocalTier(this, locks, segments, offsets, tail, epochs);
+        return new LocalTier(this, locks, segments, offsets, tail, epochs, role);
     }
 
     /** Returns the producer snapshot where a segment begins. With {@code renaming} held. */
