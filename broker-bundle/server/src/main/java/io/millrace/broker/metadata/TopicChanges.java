@@ -147,6 +147,7 @@ public final class TopicChanges {
             TopicImage topic = existing(image, id);
             List<MetadataRecord> records = new ArrayList<>(PinnedPartitions.unpin(image, id));
             records.add(new MetadataRecord.TopicDeleted(id));
+            records.addAll(MirrorMarks.unmark(image, topic.name()));
             writer.commit(image, records);
             LOG.info("topic {} deleted, id {}", topic.name(), id);
             return null;
