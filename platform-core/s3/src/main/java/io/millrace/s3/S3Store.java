@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  */
 public final class S3Store implements ObjectStore {
 
+    private static final int BAD_REQUEST = 400;
     private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
@@ -203,13 +204,21 @@ public final class S3Store implements ObjectStore {
             requireObject(source);
             return;
         }
-        call(
-                "copy",
-                source,
-                s3 -> s3.copyObject(copy -> copy.sourceBucket(bucket)
-                        .sourceKey(source)
-                        .destinationBucket(bucket)
-                        .destinationKey(target)));
+        try {
+            call(
+                    "copy",
+                    source,
+                    s3 -> s3.copyObject(copy -> copy.sourceBucket(bucket)
+                            .sourceKey(source)
+                            .destinationBucket(bucket)
+                            .destinationKey(target)));
+        } catch (IOException e) {
+            // SeaweedFS reports a missing source as a bad request.
+            if (hasStatus(e, BAD_REQUEST)) {
+                requireObject(source);
+            }
+            throw e;
+        }
     }
 
     @Override
