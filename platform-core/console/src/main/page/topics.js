@@ -10,6 +10,7 @@ import {request, get, path} from './platform.js';
 import {Records} from './records.js';
 import {TopicSettings} from './settings.js';
 import {NATURAL, filterField, matches, noMatch, table} from './table.js';
+import {TIER_COLUMNS, Tiers} from './tiers.js';
 import {View, empty, state, tabs, breadcrumbs} from './view.js';
 
 const TOPIC_COLUMNS = [
@@ -41,6 +42,7 @@ function health(topic) {
 export class Topics extends View {
   #rates = new Rates();
   #topics = null;
+  #tiers = new Tiers(this);
 
   constructor() {
     super();
@@ -60,7 +62,12 @@ export class Topics extends View {
       }}> Show internal topics</label>
       <button class="main" @click=${create}>Create topic</button></header>
       ${this.statusMessage()}
-      ${this.#topics === null ? nothing : shown.length ? table(TOPIC_COLUMNS, shown) : empty(parameter('find') ? noMatch('topic') : 'There are no topics yet.')}`;
+      ${this.#topics === null ? nothing : shown.length ? this.#table(shown) : empty(parameter('find') ? noMatch('topic') : 'There are no topics yet.')}`;
+  }
+
+  #table(topics) {
+    return table([...TOPIC_COLUMNS, ...topics.some(topic => this.#tiers.has(topic.name)) ? TIER_COLUMNS : []],
+      topics.map(topic => ({...topic, ...this.#tiers.sizes(topic.name)})));
   }
 }
 
@@ -90,6 +97,7 @@ export class Topic extends View {
   #view = null;
   #topic = null;
   #groups = null;
+  #tiers = null;
 
   constructor(name, tab = 'messages') {
     super();
@@ -102,6 +110,7 @@ export class Topic extends View {
         this.#groups = (await get('console/data/groups')).groups.filter(group => Object.hasOwn(group.topics, name));
       }
     });
+    this.#tiers = this.#tab === 'partitions' ? new Tiers(this) : null;
     this.#view = this.#tab === 'messages' ? new Records(name, () => this.#topic) : this.#tab === 'settings' ? new TopicSettings(name) : null;
   }
 
@@ -122,11 +131,16 @@ export class Topic extends View {
 
   #content() {
     switch (this.#tab) {
-      case 'partitions': return this.#topic && table(PARTITION_COLUMNS, this.#topic.partitions);
+      case 'partitions': return this.#topic && this.#partitions();
       case 'consumers': return this.#groups && this.#consumers();
       // Otherwise both views would report that the topic does not exist.
       default: return this.problem && this.#topic === null ? nothing : this.#view?.draw();
     }
+  }
+
+  #partitions() {
+    return table([...PARTITION_COLUMNS, ...this.#tiers.has(this.#name) ? TIER_COLUMNS : []],
+      this.#topic.partitions.map(partition => ({...partition, ...this.#tiers.sizes(this.#name, partition.partition)})));
   }
 
   #consumers() {

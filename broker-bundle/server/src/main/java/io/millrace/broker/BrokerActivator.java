@@ -9,6 +9,7 @@ import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.Readiness;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
+import io.millrace.api.log.TieredPartitions;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.broker.local.NodeSnapshots;
@@ -26,6 +27,7 @@ public final class BrokerActivator implements BundleActivator {
     private ServiceRegistration<Broker> broker;
     private ServiceRegistration<Cluster> cluster;
     private ServiceRegistration<MeterSource> meters;
+    private ServiceRegistration<TieredPartitions> tiers;
     private ServiceRegistration<HealthCheck> health;
     private ServiceRegistration<Readiness> readiness;
     private ServiceRegistration<HttpResource> clusterResource;
@@ -45,6 +47,7 @@ public final class BrokerActivator implements BundleActivator {
         context.registerService(Snapshots.class, snapshots, null);
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
+        tiers = context.registerService(TieredPartitions.class, server.tieredPartitions(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
         readiness = context.registerService(Readiness.class, server.readiness(), null);
         clusterResource = context.registerService(HttpResource.class, server.clusterResource(), null);
@@ -68,6 +71,7 @@ public final class BrokerActivator implements BundleActivator {
         clusterResource.unregister();
         snapshots.close();
         health.unregister();
+        tiers.unregister();
         meters.unregister();
         broker.unregister();
         access.unregister();

@@ -9,6 +9,7 @@ import io.millrace.api.health.Obstacle;
 import io.millrace.api.health.Readiness;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
+import io.millrace.api.log.TieredPartitions;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.objects.ObjectStore;
 import io.millrace.broker.cluster.Cluster;
@@ -42,6 +43,7 @@ import io.millrace.broker.monitor.BrokerMeters;
 import io.millrace.broker.monitor.CleanerHealth;
 import io.millrace.broker.monitor.LogHealth;
 import io.millrace.broker.monitor.ReplicationHealth;
+import io.millrace.broker.monitor.TierUsage;
 import io.millrace.broker.network.Listener;
 import io.millrace.broker.network.NetworkMemory;
 import io.millrace.broker.peer.KafkaConnection;
@@ -276,7 +278,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     metadata.image().topics().size(), (System.nanoTime() - began) / 1_000_000);
             List<Listener> listeners = Stream.concat(outer.stream(), Stream.of(internal)).toList();
             MeterSource meters = new BrokerMeters(metadata, store, handlers, listeners, quotas, coordinators, () -> cluster.quorum().leader(),
-                    cluster::uncleanElections, Optional.ofNullable(cleaner));
+                    cluster::uncleanElections, Optional.ofNullable(cleaner), tiering::storage);
             tiering.start();
             return new BrokerServer(metadata, store, listeners, handlers, coordinators, cluster, new LocalPartitions(metadata, others, writers), shared, members,
                     cleaner, meters, security, quotas, tiering, parts);
@@ -401,6 +403,10 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     public MeterSource meters() {
         return meters;
+    }
+
+    public TieredPartitions tieredPartitions() {
+        return new TierUsage(metadata, tiering::storage);
     }
 
     /** What keeps it from serving as it should, such as a full disk. */

@@ -17,10 +17,12 @@ import io.millrace.broker.network.Listener;
 import io.millrace.broker.network.SocketMeters;
 import io.millrace.broker.quota.QuotaMeters;
 import io.millrace.broker.quota.Quotas;
+import io.millrace.broker.tier.NodeTiers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Everything the broker measures. What it is made of is loaded when somebody first reads. */
 public final class BrokerMeters implements MeterSource {
@@ -33,9 +35,11 @@ public final class BrokerMeters implements MeterSource {
     private final Coordinators coordinators;
     private final ReplicaMeters replicas;
     private final Optional<LogCleaner> cleaner;
+    private final Supplier<Optional<NodeTiers>> tiers;
 
     public BrokerMeters(ClusterMetadata metadata, LogStore store, Handlers handlers, List<Listener> listeners, Quotas quotas,
-            Coordinators coordinators, IntSupplier controller, LongSupplier uncleanElections, Optional<LogCleaner> cleaner) {
+            Coordinators coordinators, IntSupplier controller, LongSupplier uncleanElections, Optional<LogCleaner> cleaner,
+            Supplier<Optional<NodeTiers>> tiers) {
         this.metadata = metadata;
         this.store = store;
         this.handlers = handlers;
@@ -44,6 +48,7 @@ public final class BrokerMeters implements MeterSource {
         this.coordinators = coordinators;
         this.replicas = new ReplicaMeters(metadata, controller, uncleanElections);
         this.cleaner = cleaner;
+        this.tiers = tiers;
     }
 
     @Override
@@ -61,6 +66,10 @@ public final class BrokerMeters implements MeterSource {
             replicas.register(meters, log);
         }
         coordinators.tell(meters);
+        Optional<NodeTiers> tiered = tiers.get();
+        if (tiered.isPresent()) {
+            new TierMeters(tiered.get(), metadata).register(meters);
+        }
         cleaner.ifPresent(running -> new CleanerMeters(running, store.folder()).tell(meters));
     }
 

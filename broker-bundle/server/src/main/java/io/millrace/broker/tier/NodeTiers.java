@@ -44,6 +44,9 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     private static final int CONTROL_THREADS = 16;
     private static final int DEFAULT_COPIER_THREADS = 10;
 
+    /** The uploads of segments since the start. */
+    public record Copies(long bytes, long requests, long errors) {}
+
     private final ClusterMetadata metadata;
     private final Clock clock;
     private final StoreAccess access;
@@ -64,6 +67,7 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     private final AtomicLong copyBudgetAt = new AtomicLong(System.nanoTime());
 
     private final SecureRandom random = new SecureRandom();
+    private volatile Copies copies = new Copies(0, 0, 0);
     private long ticks;
 
     /** @param store null if the node has none; closed with this */
@@ -248,6 +252,16 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     @Override
     public void execute(Runnable upload) {
         copiers.execute(upload);
+    }
+
+    @Override
+    public synchronized void uploaded(long bytes) {
+        copies =
+                new Copies(copies.bytes + Math.max(0, bytes), copies.requests + 1, copies.errors + (bytes < 0 ? 1 : 0));
+    }
+
+    public Copies copies() {
+        return copies;
     }
 
     @Override

@@ -64,6 +64,9 @@ public final class Uploader implements TieredPartition {
         /** Called before a part of a segment is sent. May block. */
         default void throttle(int bytes) {}
 
+        /** @param bytes of the segment whose objects are stored; -1 if its upload failed */
+        default void uploaded(long bytes) {}
+
         /** The uploader has become due. Called by any thread. */
         default void wake(Uploader uploader) {}
     }
@@ -250,6 +253,10 @@ public final class Uploader implements TieredPartition {
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 started.result.completeExceptionally(e);
             }
+            host.uploaded(
+                    started.result.isCompletedExceptionally()
+                            ? -1
+                            : started.result.resultNow().segment().bytes());
             host.wake(this);
         });
     }

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static io.millrace.cli.Topics.row;
 
+import io.millrace.cli.status.Sizes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,6 @@ final class ClusterView {
 
     private static final long POLL_MILLIS = 500;
     private static final int MAX_FAILED_POLLS = 20;
-    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
 
     /** Polls the progress of an operation. */
     @FunctionalInterface
@@ -152,14 +152,6 @@ final class ClusterView {
     }
 
     static String size(Object bytes) {
-        if (!(bytes instanceof Number number)) {
-            return "";
-        }
-        double value = number.doubleValue();
-        int unit = 0;
-        for (; value >= 1024 && unit < UNITS.size() - 1; unit++) {
-            value /= 1024;
-        }
-        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, UNITS.get(unit));
+        return bytes instanceof Number number ? Sizes.format(number.longValue()) : "";
     }
 }

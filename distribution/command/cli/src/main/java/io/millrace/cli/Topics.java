@@ -7,6 +7,7 @@ import io.millrace.launcher.Quantity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine;
@@ -81,12 +84,17 @@ final class Topics implements Runnable {
             Map<String, TopicDescription> topics =
                     new TreeMap<>(KafkaResults.await(admin.describeTopics(names).allTopicNames()));
             List<TopicPartition> partitions = TopicAdmin.onlinePartitions(topics.values());
-            Offsets offsets = Offsets.of(admin, Failures.THROW);
-            Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
-            Map<String, Long> records = new LinkedHashMap<>();
-            offsets.end(partitions)
+            // One tiered partition whose store is down must not hide the other topics.
+            Map<TopicPartition, Long> beginning =
+                    Offsets.of(admin, Failures.OMIT).beginning(partitions);
+            Map<String, Long> records = new HashMap<>();
+            Offsets.of(admin, Failures.THROW)
+                    .end(partitions)
                     .forEach((partition, end) ->
-                            records.merge(partition.topic(), end - beginning.get(partition), Long::sum));
+                            records.merge(partition.topic(), end - beginning.getOrDefault(partition, 0L), Long::sum));
+            partitions.stream()
+                    .filter(partition -> !beginning.containsKey(partition))
+                    .forEach(partition -> records.put(partition.topic(), null));
             List<Map<String, Object>> rows = new ArrayList<>();
             topics.forEach((name, topic) -> rows.add(row(
                     "name",
@@ -163,8 +171,12 @@ final class Topics implements Runnable {
         return target.withAdmin(admin -> {
             TopicDescription topic = describeExisting(admin, name);
             List<TopicPartition> online = TopicAdmin.onlinePartitions(List.of(topic));
+            Config config = new TopicAdmin(admin).config(name);
+            ConfigEntry tiering = config.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+            boolean isTiered = tiering != null && Boolean.parseBoolean(tiering.value());
+            // A new leader does not know the start offset of a tiered partition while its store is down.
             Map<TopicPartition, Long> beginning =
-                    Offsets.of(admin, Failures.THROW).beginning(online);
+                    Offsets.of(admin, isTiered ? Failures.OMIT : Failures.THROW).beginning(online);
             Map<TopicPartition, Long> end = Offsets.of(admin, Failures.THROW).end(online);
             List<Map<String, Object>> rows = new ArrayList<>();
             for (TopicPartitionInfo partition : topic.partitions()) {
@@ -186,23 +198,22 @@ final class Topics implements Runnable {
                         end.get(key)));
             }
             Map<String, Object> settings = new TreeMap<>();
-            new TopicAdmin(admin)
-                    .config(name).entries().stream()
-                            .filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                            .forEach(entry -> settings.put(entry.name(), entry.value()));
+            config.entries().stream()
+                    .filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                    .forEach(entry -> settings.put(entry.name(), entry.value()));
+            List<String> columns =
+                    new ArrayList<>(List.of("partition", "leader", "replicas", "in_sync", "begin", "end"));
+            Map<String, String> headers =
+                    new HashMap<>(Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"));
+            if (isTiered && TierColumns.addTo(rows, topic, target, output.isJson())) {
+                columns.addAll(TierColumns.FIELDS);
+                headers.putAll(TierColumns.HEADERS);
+            }
             if (output.isJson()) {
                 return output.printJson(row("name", name, "partitions", rows, "settings", settings));
             }
             settings.forEach((key, value) -> System.out.println(key + "=" + value));
-            return output.printTable(
-                    rows,
-                    Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"),
-                    "partition",
-                    "leader",
-                    "replicas",
-                    "in_sync",
-                    "begin",
-                    "end");
+            return output.printTable(rows, headers, columns.toArray(String[]::new));
         });
     }
 

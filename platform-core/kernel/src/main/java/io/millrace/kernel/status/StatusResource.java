@@ -29,7 +29,8 @@ import org.osgi.util.tracker.ServiceTracker;
 public final class StatusResource implements HttpResource, AutoCloseable {
 
     private static final RouteTable<StatusResource> ROUTES = RouteTable.of(routes -> routes
-            .on("GET /status", VIEW, (self, _, _) -> self.status())
+            .on("GET /status", VIEW, (self, call, _) -> self.status(call))
+            .on("GET /status/tiers", VIEW, (self, call, _) -> self.tiers(call))
             .on("GET /status/kafka", AUTHENTICATED, (self, _, _) -> self.kafka()));
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -83,7 +84,7 @@ public final class StatusResource implements HttpResource, AutoCloseable {
         return ROUTES.dispatch(this, call);
     }
 
-    private HttpAnswer status() throws IOException {
+    private HttpAnswer status(HttpCall call) throws IOException, InterruptedException {
         ObjectNode root = JSON.createObjectNode();
         root.put("version", context.getBundle().getVersion().toString());
         root.put("pid", ProcessHandle.current().pid());
@@ -96,6 +97,7 @@ public final class StatusResource implements HttpResource, AutoCloseable {
         if (others != null) {
             others.write(root);
         }
+        new TierStatus(context, JSON).write(root, call);
         root.set("plugins", JSON.valueToTree(plugins.list()));
         ArrayNode loaders = root.putArray("unreclaimed_loaders");
         for (RetiredLoaders.Unreclaimed loader : retired.unreclaimed()) {
@@ -119,6 +121,10 @@ public final class StatusResource implements HttpResource, AutoCloseable {
     public void close() {
         checks.close();
         brokers.close();
+    }
+
+    private HttpAnswer tiers(HttpCall call) throws IOException, InterruptedException {
+        return HttpAnswer.json(200, JSON.writeValueAsBytes(JSON.createObjectNode().set("partitions", new TierStatus(context, JSON).partitions(call))));
     }
 
     /** What a Kafka client needs to reach this node's cluster and to recognize it. It holds no more than a Metadata response does. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Summarizes the response of {@code GET /status} on one screen. Problems come first and are never truncated.
@@ -39,6 +40,7 @@ public final class StatusSummary {
         summary.addProblems();
         summary.addProcess(data);
         summary.addNodes();
+        summary.addTieredStorage();
         summary.addWorkloads();
         summary.addNotes();
         return summary.lines.stream().map(Printable::of).toList();
@@ -84,7 +86,7 @@ public final class StatusSummary {
 
     private void addProcess(String data) {
         Map<?, ?> listen = status.get("listen") instanceof Map<?, ?> addresses ? addresses : Map.of();
-        long uptime = status.get("uptime_ms") instanceof Number millis ? millis.longValue() : 0;
+        long uptime = number(status, "uptime_ms");
         String http = text(listen, "http");
         lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up "
                 + formatDuration(Duration.ofMillis(uptime)));
@@ -117,6 +119,21 @@ public final class StatusSummary {
             lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas")
                     + " under-replicated, " + partitions.get("without_leader") + " offline");
         }
+    }
+
+    private void addTieredStorage() {
+        if (status.get("tiered_storage") instanceof Map<?, ?> tiers) {
+            long unknown = number(tiers, "unknown_partitions");
+            lines.add("tiered storage: "
+                    + Stream.of("local", "remote", "pending")
+                            .map(tier -> Sizes.format(number(tiers, tier + "_bytes")) + " " + tier)
+                            .collect(Collectors.joining(", "))
+                    + (unknown == 0 ? "" : "; " + unknown + " of " + tiers.get("partitions") + " partitions unknown"));
+        }
+    }
+
+    private static long number(Map<?, ?> fields, String name) {
+        return fields.get(name) instanceof Number number ? number.longValue() : 0;
     }
 
     private void addWorkloads() {

@@ -70,6 +70,15 @@ class OperationsPagesIT {
         }
     }
 
+    @Test
+    void theTieredStorageExamplesRun() throws Exception {
+        try (PageReader reader = new PageReader(directory.resolve("reader"))) {
+            reader.where("/mnt/archive", directory.resolve("archive").toString());
+            reader.read("docs/tiered-storage.md", directory.resolve("node"), Map.of());
+            reader.assertAllExamplesPassed();
+        }
+    }
+
     /** Writes a record after each backup, and checks that each restore has exactly the records before that one. */
     @Test
     void backupsRestoreANodeAndACluster() throws Exception {
