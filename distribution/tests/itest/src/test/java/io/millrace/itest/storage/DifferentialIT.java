@@ -3,11 +3,13 @@ package io.millrace.itest.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.support.KafkaPeer;
+import io.millrace.itest.support.S3Server;
 import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,13 +41,30 @@ class DifferentialIT {
         compare(3, Seed.count(4), 10);
     }
 
+    /** Here the reference is a local topic on the same nodes, under the same faults. */
+    @Test
+    @Tag(Suite.E2E)
+    void tieredTopicsGiveTheResultsOfLocalOnes() throws Exception {
+        try (S3Server minio = S3Server.minio(directory)) {
+            for (List<Long> seeds : rounds(Seed.count(4), 25)) {
+                try (TieredRun run = new TieredRun(directory.resolve("millrace-" + seeds.getFirst()), minio, seeds)) {
+                    run.run();
+                }
+            }
+        }
+    }
+
     /** @param seedsPerRound how many seeds share the brokers and their faults, because a start costs more than a seed */
+    private static List<List<Long>> rounds(int count, int seedsPerRound) {
+        return LongStream.range(Seed.get(), Seed.get() + count)
+                .boxed()
+                .gather(Gatherers.windowFixed(seedsPerRound))
+                .toList();
+    }
+
     private void compare(int nodes, int count, int seedsPerRound) throws Exception {
-        long end = Seed.get() + count;
-        for (long first = Seed.get(); first < end; first += seedsPerRound) {
-            List<Long> seeds = LongStream.range(first, Math.min(end, first + seedsPerRound))
-                    .boxed()
-                    .toList();
+        for (List<Long> seeds : rounds(count, seedsPerRound)) {
+            long first = seeds.getFirst();
             List<String> expected = onKafka(directory.resolve("kafka-" + first), seeds);
             try (DisturbedNodes millrace = new DisturbedNodes(directory.resolve("millrace-" + first), nodes, first);
                     DifferentialRun run = new DifferentialRun(millrace, false, seeds)) {

@@ -40,12 +40,21 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
     private final Random random;
     private final List<Integer> ports;
     private final List<String> settings;
+    private final List<String> moreOptions;
+    private final boolean hasTwoLogDirectories;
     private final Millrace[] nodes;
     private final List<DifferentialRun.Action> faults;
     /** The node that is down; -1 if there is none. */
     private int stopped = -1;
 
     DisturbedNodes(Path directory, int count, long seed) {
+        this(directory, count, seed, List.of(), count == 1);
+    }
+
+    /** @param moreOptions of {@code millrace start} */
+    DisturbedNodes(Path directory, int count, long seed, List<String> moreOptions, boolean hasTwoLogDirectories) {
+        this.moreOptions = moreOptions;
+        this.hasTwoLogDirectories = hasTwoLogDirectories;
         this.directory = directory;
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.ports = Stream.generate(Millrace::freePort).limit(count).toList();
@@ -61,8 +70,8 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
                 // With the low load factor the offset map is full after 40 keys, so that passes end inside batches.
                 "log.cleaner.dedupe.buffer.size=1048576",
                 "log.cleaner.io.buffer.load.factor=" + RecordGenerator.oneOf(random, List.of("0.9", "0.001")));
-        this.faults = new ArrayList<>(
-                List.<DifferentialRun.Action>of(this::stopOne, this::killOne, this::freezeOne, this::moveAll));
+        this.faults = new ArrayList<>(List.<DifferentialRun.Action>of(
+                this::stopOne, this::killOne, this::freezeOne, count > 1 ? this::moveReplicas : this::moveLogs));
         Collections.shuffle(faults, random);
         // The first backup is the base of an incremental one.
         faults.add(random.nextInt(faults.size() + 1), this::backUp);
@@ -81,10 +90,13 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
 
     private void start(int node) {
         List<String> options = options();
-        options.addAll(
-                nodes.length > 1
-                        ? List.of("--join", bootstrap())
-                        : List.of("--set", "log.dirs=" + logDirectory(0) + "," + logDirectory(1)));
+        options.addAll(moreOptions);
+        if (nodes.length > 1) {
+            options.addAll(List.of("--join", bootstrap()));
+        }
+        if (hasTwoLogDirectories) {
+            options.addAll(List.of("--set", "log.dirs=" + logDirectory(node, 0) + "," + logDirectory(node, 1)));
+        }
         nodes[node] = Millrace.startOn(ports.get(node), data(node), options);
     }
 
@@ -98,8 +110,12 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
         return directory.resolve("node-" + node);
     }
 
-    private Path logDirectory(int number) {
-        return directory.resolve("logs-" + number);
+    private Path logDirectory(int node, int number) {
+        return directory.resolve("logs-" + node + "-" + number);
+    }
+
+    List<Integer> ports() {
+        return ports;
     }
 
     @Override
@@ -140,7 +156,7 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
         }
     }
 
-    private void killOne() throws Exception {
+    void killOne() throws Exception {
         stopped = random.nextInt(nodes.length);
         nodes[stopped].kill();
         recover();
@@ -164,22 +180,30 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
         }
     }
 
-    /** A single node moves its logs to the other directory. In a cluster, one node loses its replicas and copies them again. */
-    private void moveAll() throws Exception {
+    /** One node loses its replicas and copies them again. */
+    void moveReplicas() throws Exception {
         try (Admin admin = WorkloadClients.admin(bootstrap())) {
             List<Integer> ids = ids(admin);
-            if (nodes.length > 1) {
-                Collections.shuffle(ids, random);
-                reassign(admin, ids.subList(1, ids.size()));
-                reassign(admin, ids);
-                return;
-            }
+            Collections.shuffle(ids, random);
+            reassign(admin, ids.subList(1, ids.size()));
+            reassign(admin, ids);
+        }
+    }
+
+    /** The first node moves its logs to the other directory. */
+    void moveLogs() throws Exception {
+        try (Admin admin = WorkloadClients.admin(bootstrap())) {
+            int id = admin.describeCluster().nodes().get().stream()
+                    .filter(node -> node.port() == ports.getFirst())
+                    .findFirst()
+                    .orElseThrow()
+                    .id();
             Map<TopicPartitionReplica, String> targets = new HashMap<>();
             for (TopicPartition partition : partitions(admin)) {
-                int target = Files.exists(logDirectory(0).resolve(partition.toString())) ? 1 : 0;
+                int target = Files.exists(logDirectory(0, 0).resolve(partition.toString())) ? 1 : 0;
                 targets.put(
-                        new TopicPartitionReplica(partition.topic(), 0, ids.getFirst()),
-                        logDirectory(target).toString());
+                        new TopicPartitionReplica(partition.topic(), 0, id),
+                        logDirectory(0, target).toString());
             }
             admin.alterReplicaLogDirs(targets).all().get();
             TopicCheck.eventually(() -> assertThat(
@@ -249,18 +273,26 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
             List<Integer> ids = ids(admin);
             for (int round = 0; round < nodes.length && nodes.length > 1; round++) {
                 Collections.rotate(ids, 1);
-                reassign(admin, ids);
-                TopicCheck.eventually(() -> {
-                    admin.electLeaders(ElectionType.PREFERRED, Set.copyOf(partitions(admin)))
-                            .partitions()
-                            .get();
-                    return assertThat(states(admin))
-                            .allMatch(state ->
-                                    state.leader() != null && state.leader().id() == ids.getFirst());
-                });
+                electFirst(admin, ids);
                 check.run();
             }
         }
+    }
+
+    /** Each node in turn takes over all partitions. */
+    void changeLeaders() throws Exception {
+        withEachLeader(() -> {});
+    }
+
+    private void electFirst(Admin admin, List<Integer> ids) throws Exception {
+        reassign(admin, ids);
+        TopicCheck.eventually(() -> {
+            admin.electLeaders(ElectionType.PREFERRED, Set.copyOf(partitions(admin)))
+                    .partitions()
+                    .get();
+            return assertThat(states(admin))
+                    .allMatch(state -> state.leader() != null && state.leader().id() == ids.getFirst());
+        });
     }
 
     private void backUp() throws Exception {

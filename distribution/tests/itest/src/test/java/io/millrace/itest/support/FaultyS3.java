@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -82,7 +83,11 @@ public final class FaultyS3 implements AutoCloseable {
     public int deliverLate() throws IOException {
         int delivered = 0;
         for (Request request; (request = late.poll()) != null; delivered++) {
-            forward(request);
+            try {
+                forward(request);
+            } catch (SocketException _) {
+                // A server that rejects a request before it has read the body resets the connection.
+            }
         }
         return delivered;
     }
