@@ -104,7 +104,7 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         return (int) number(key, min, Integer.MAX_VALUE);
     }
 
-    private long number(String key, long min, long max) {
+    long number(String key, long min, long max) {
         long value;
         try {
             value = Long.parseLong(values.get(key));

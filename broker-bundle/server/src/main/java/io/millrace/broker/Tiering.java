@@ -27,6 +27,9 @@ final class Tiering implements LeadershipListener, HealthCheck, AutoCloseable {
 
     static final String SYSTEM_ENABLE = "remote.log.storage.system.enable";
 
+    /** Room for four chunks. */
+    private static final long MIN_CACHE_BYTES = 16 << 20;
+
     private static final List<String> S3_OPTIONS =
             List.of("endpoint", "region", "access.key", "secret.key", "path.style", "timeout.ms");
 
@@ -65,6 +68,7 @@ final class Tiering implements LeadershipListener, HealthCheck, AutoCloseable {
                                     + " to s3://bucket/prefix or file:///directory"
                             : SYSTEM_ENABLE + "=false contradicts " + TierKeys.URL + "; remove one of them");
         }
+        config.number("remote.storage.cache.bytes", MIN_CACHE_BYTES, Long.MAX_VALUE);
         if (url.isEmpty()) {
             return null;
         }

@@ -237,7 +237,7 @@ final class FetchedPartition implements Runnable {
             Committed read = log.readCommitted(offset, Math.max(0, most), limit, first);
             found.setRecords(read.records()).setAbortedTransactions(read.aborted());
         }
-        if (offset < log.local().startOffset()) {
+        if (offset < log.local().startOffset() && found.records().sizeInBytes() > 0) {
             PartitionLog source = log;
             Records slice = (Records) found.records();
             release = () -> source.release(slice);

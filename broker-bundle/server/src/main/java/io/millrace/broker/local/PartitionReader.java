@@ -59,8 +59,31 @@ final class PartitionReader implements LogReader {
         if (offset >= end && offset <= log.endOffset() && offset >= log.knownStartOffset()) {
             return new LogSlice(NOTHING, offset, end, List.of());
         }
+        long began = System.nanoTime();
+        while (true) {
+            try {
+                return readUninterruptibly(offset, maxBytes, isolation, end);
+            } catch (RemoteReadException notAtHand) {
+                if (!awaitRetry(notAtHand, REMOTE_WAIT.minusNanos(System.nanoTime() - began))) {
+                    return new LogSlice(NOTHING, offset, end, List.of());
+                }
+            }
+        }
+    }
+
+    /** The wait is short, so that the caller can notice that it is to stop. */
+    private static boolean awaitRetry(RemoteReadException notAtHand, Duration left) {
+        try {
+            return left.isPositive() && notAtHand.awaitRetry(left);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private LogSlice readUninterruptibly(long offset, int maxBytes, Isolation isolation, long end) {
         // An interrupt during file access closes the file for everybody, and the caller's thread may be interrupted by whoever owns it.
-        FutureTask<LogSlice> task = new FutureTask<>(() -> readOrWait(offset, maxBytes, isolation, end));
+        FutureTask<LogSlice> task = new FutureTask<>(() -> readHere(offset, maxBytes, isolation, end));
         Thread.ofVirtual().name("reader of " + log.topicPartition()).start(task);
         boolean interrupted = false;
         try {
@@ -85,25 +108,11 @@ final class PartitionReader implements LogReader {
             case org.apache.kafka.common.errors.OffsetOutOfRangeException _ -> new OffsetOutOfRangeException(log.topicPartition() + " has offsets "
                     + log.knownStartOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
             case IOException unreadable -> new UncheckedIOException(log.topicPartition() + " cannot be read", unreadable);
+            case RemoteReadException notAtHand -> notAtHand;
             case ApiException offline -> new UncheckedIOException(new IOException(log.topicPartition() + " cannot be read: " + offline.getMessage(), offline));
             case RuntimeException broken -> broken;
             default -> new IllegalStateException(log.topicPartition() + " cannot be read", cause);
         };
-    }
-
-    /** Waits only briefly for the remote store, so that the caller can notice that it is to stop. */
-    private LogSlice readOrWait(long offset, int maxBytes, Isolation isolation, long end) throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        while (true) {
-            try {
-                return readHere(offset, maxBytes, isolation, end);
-            } catch (RemoteReadException notAtHand) {
-                Duration left = REMOTE_WAIT.minusNanos(System.nanoTime() - began);
-                if (left.isNegative() || !notAtHand.awaitRetry(left)) {
-                    return new LogSlice(NOTHING, offset, end, List.of());
-                }
-            }
-        }
     }
 
     private LogSlice readHere(long offset, int maxBytes, Isolation isolation, long end) throws IOException {

@@ -80,7 +80,8 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
         int threads = (int) settings.number("remote.log.manager.copier.thread.pool.size");
         this.copiers = pool("tier-copier-", threads > 0 ? threads : DEFAULT_COPIER_THREADS);
         this.copyBytesPerSecond = settings.number("remote.log.manager.copy.max.bytes.per.second");
-        this.reads = new RemoteReads(this, cache, 256 << 20, settings.number("disk.reserve.bytes"));
+        this.reads = new RemoteReads(
+                this, cache, settings.number("remote.storage.cache.bytes"), settings.number("disk.reserve.bytes"));
     }
 
     public RemoteReads reads() {

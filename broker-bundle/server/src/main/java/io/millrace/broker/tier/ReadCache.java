@@ -185,10 +185,15 @@ final class ReadCache<V> {
     /** Starts to load a part if that delays no reader. Returns its value if it is there already, or null. */
     synchronized V readAhead(Part<V> part) {
         Entry entry = entries.get(part);
+        long now = clock.getAsLong();
         if (entry != null) {
+            // A failure must expire, so that it is tried again.
+            entry.lastUsed = entry.state == State.LOADED ? now : entry.lastUsed;
             return entry.value;
         }
-        long now = clock.getAsLong();
+        if (readAheadWeight + part.weight() > capacity / 2) {
+            evict(0, other -> !other.requested && now - other.lastUsed >= SLOW_MS);
+        }
         if (queue.isEmpty()
                 && loads < MAX_LOADS / 2
                 && mayLoad(part)

@@ -83,7 +83,9 @@ class ReadCacheTest {
                 assertThat(step).as("steps of seed %d", seed).isLessThan(200_000);
                 int reader = random.nextInt(positions.length);
                 if (sending.containsKey(reader)) {
-                    assertThat(held).as("seed %d", seed).contains(sending.get(reader).value());
+                    assertThat(held)
+                            .as("seed %d", seed)
+                            .contains(sending.get(reader).value());
                     sending.remove(reader).close();
                 } else if (positions[reader] < 30) {
                     read(seed + "-" + reader % 20, positions, reader, sending);

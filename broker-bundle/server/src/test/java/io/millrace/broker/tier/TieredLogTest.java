@@ -156,8 +156,12 @@ class TieredLogTest {
                 CRC32C crc = new CRC32C();
                 crc.update(bytes, position, size);
                 chunks.add(new RemoteIndex.Chunk(
-                        position, size, some.getFirst().baseOffset(), some.getLast().nextOffset(), max, (int)
-                                crc.getValue()));
+                        position,
+                        size,
+                        some.getFirst().baseOffset(),
+                        some.getLast().nextOffset(),
+                        max,
+                        (int) crc.getValue()));
                 next += some.size();
                 position += size;
             }

@@ -109,7 +109,8 @@ final class TopicScan implements Cursor {
                         appended = row;
                         changes.accept(row, weight);
                     });
-            PartitionReader reader = new PartitionReader(log, start).accountedTo(account.addPartition());
+            PartitionReader reader =
+                    new PartitionReader(log, start).waitingForStore().accountedTo(account.addPartition());
             parts.add(new Part(
                     partition,
                     table == null ? reader : reader.withoutGaps(),

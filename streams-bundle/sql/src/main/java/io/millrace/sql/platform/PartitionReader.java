@@ -19,6 +19,8 @@ public final class PartitionReader {
 
     private static final int SLICE_BYTES = 500 << 10;
     private static final Duration WAIT = Duration.ofMillis(200);
+    /** Reads of tiered records that may come back empty in a row. Each waits up to a second for the store. */
+    private static final int MAX_EMPTY_READS = 20;
 
     private final LogReader log;
     private Iterator<Record> records = Collections.emptyIterator();
@@ -26,6 +28,8 @@ public final class PartitionReader {
     private long position;
     private long sliceEnd;
     private boolean failsOnLoss;
+    private boolean waitsForStore;
+    private int emptyReads;
     private LongConsumer memory = _ -> {};
     private int sliceBytes;
 
@@ -38,6 +42,12 @@ public final class PartitionReader {
     /** Makes it an error if records are deleted before they are read. */
     public PartitionReader withoutGaps() {
         failsOnLoss = true;
+        return this;
+    }
+
+    /** Waits for the remote store until the statement is cancelled, instead of failing after some seconds. */
+    public PartitionReader waitingForStore() {
+        waitsForStore = true;
         return this;
     }
 
@@ -133,6 +143,13 @@ public final class PartitionReader {
             sliceBytes = bytes;
             records = new CommittedRecords(slice);
             sliceEnd = slice.nextOffset();
+            emptyReads = sliceEnd == position && position < slice.endOffset() ? emptyReads + 1 : 0;
+            if (emptyReads >= MAX_EMPTY_READS && !waitsForStore) {
+                emptyReads = 0;
+                throw new SqlException(
+                        SqlState.IO_ERROR,
+                        "the remote store does not deliver the topic's records; see 'millrace status', and try again");
+            }
         } catch (OffsetOutOfRangeException e) {
             if (log.startOffset() <= position) {
                 throw new SqlException(SqlState.IO_ERROR, "the topic was truncated or deleted while it was read", e);
