@@ -13,6 +13,18 @@ final class ComparedFigures {
     /** One value per round, by figure and system. */
     private final Map<String, Map<String, List<Double>>> figures = new LinkedHashMap<>();
 
+    private final String measured;
+    private final String baseline;
+
+    ComparedFigures() {
+        this(ComparedCluster.MILLRACE, ComparedCluster.KAFKA);
+    }
+
+    ComparedFigures(String measured, String baseline) {
+        this.measured = measured;
+        this.baseline = baseline;
+    }
+
     void add(String figure, String system, double value) {
         figures.computeIfAbsent(figure, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(system, _ -> new ArrayList<>())
@@ -29,11 +41,11 @@ final class ComparedFigures {
         });
     }
 
-    private static List<Double> ratios(Map<String, List<Double>> systems) {
-        List<Double> ours = systems.get(ComparedCluster.MILLRACE);
-        List<Double> kafka = systems.get(ComparedCluster.KAFKA);
+    private List<Double> ratios(Map<String, List<Double>> systems) {
+        List<Double> ours = systems.get(measured);
+        List<Double> theirs = systems.get(baseline);
         return IntStream.range(0, ours.size())
-                .mapToObj(round -> ours.get(round) / kafka.get(round))
+                .mapToObj(round -> ours.get(round) / theirs.get(round))
                 .toList();
     }
 
