@@ -11,6 +11,7 @@ import io.millrace.broker.log.Verification;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
 import io.millrace.broker.metadata.TopicImage;
+import io.millrace.broker.metadata.TopicImport;
 import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
@@ -328,6 +329,7 @@ final class Produce implements Handler {
             }
             partition = new TopicPartition(topic, index);
             led = metadata.led(partition);
+            TopicImport.checkWritable(metadata.image(), topic);
         }
 
         void fail(Call call, RuntimeException refused) {

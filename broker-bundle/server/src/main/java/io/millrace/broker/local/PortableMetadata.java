@@ -6,6 +6,7 @@ import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PendingReplicationFactor;
 import io.millrace.broker.metadata.TopicImage;
+import io.millrace.broker.metadata.TopicImport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +19,8 @@ import org.apache.kafka.common.config.ConfigResource;
 final class PortableMetadata {
 
     /** Plugins and jobs are restored from their files, from which a node publishes them again. */
-    private static final Set<String> VALUE_KINDS = Set.of("user-credential", "access-rule", "delegation-token");
+    private static final Set<String> VALUE_KINDS =
+            Set.of("user-credential", "access-rule", "delegation-token", TopicImport.KIND);
 
     private static final Set<String> NODE_LISTS =
             Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");

@@ -343,6 +343,11 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     }
 
     @Override
+    public boolean isImporting(String topic) {
+        return TopicImport.isOpen(image(), topic);
+    }
+
+    @Override
     public boolean hasSuccessors() {
         return !image().nodes().isEmpty();
     }

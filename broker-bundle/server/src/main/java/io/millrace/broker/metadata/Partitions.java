@@ -33,6 +33,11 @@ public interface Partitions {
     /** Empty if there is no such topic. */
     Optional<Uuid> topicId(String topic);
 
+    /** @see TopicImport */
+    default boolean isImporting(String topic) {
+        return false;
+    }
+
     /** False while this node has no lease: others may lead by now what it holds to be its own. */
     default boolean mayLead() {
         return true;

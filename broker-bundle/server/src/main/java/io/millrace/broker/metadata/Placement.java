@@ -44,6 +44,11 @@ public final class Placement {
         return staying(image).filter(node -> !node.fenced()).map(NodeImage::id).toList();
     }
 
+    /** Returns the highest replication factor that a new topic can have; 0 on a standalone node. */
+    public static int capacity(ClusterImage image) {
+        return (int) staying(image).count();
+    }
+
     private static Stream<NodeImage> staying(ClusterImage image) {
         return image.nodes().all().stream().filter(node -> NodeMode.of(image, node.id()) != NodeMode.DECOMMISSIONING);
     }
@@ -57,7 +62,7 @@ public final class Placement {
      * @throws InvalidReplicationFactorException if there are too few nodes, or none is live
      */
     public static List<PartitionState> place(ClusterImage image, int partitions, int requestedFactor) {
-        int all = (int) staying(image).count();
+        int all = capacity(image);
         int live = liveNodes(image).size();
         int factor = requestedFactor == Replication.BY_CLUSTER_SIZE ? Replication.defaultFactor(all) : requestedFactor;
         if (factor < 1 || factor > all || live == 0) {

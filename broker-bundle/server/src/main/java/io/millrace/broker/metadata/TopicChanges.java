@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
@@ -87,6 +88,23 @@ public final class TopicChanges {
             boolean fixed,
             boolean pinned,
             Map<String, String> config) {
+        return create(
+                name,
+                partitions,
+                placed,
+                fixed,
+                config,
+                (image, id) -> pinned ? PinnedPartitions.pin(image, id, 0, partitions) : List.of());
+    }
+
+    /** @param more returns further records for the new topic's id, which take effect together with the topic */
+    public TopicImage create(
+            String name,
+            int partitions,
+            List<PartitionState> placed,
+            boolean fixed,
+            Map<String, String> config,
+            BiFunction<ClusterImage, Uuid, List<MetadataRecord>> more) {
         return writer.change(image -> {
             TopicRules.checkNew(image, name, partitions);
             Map<String, String> checked = checkConfig(name, config);
@@ -103,9 +121,7 @@ public final class TopicChanges {
             if (fixed && !image.nodes().isEmpty()) {
                 records.add(new MetadataRecord.ReplicationFixed(id));
             }
-            if (pinned) {
-                records.addAll(PinnedPartitions.pin(image, id, 0, partitions));
-            }
+            records.addAll(more.apply(image, id));
             writer.commit(image, records);
             LOG.info("topic {} created with {} partitions, id {}", name, partitions, id);
             return existing(writer.image(), id);
@@ -146,6 +162,7 @@ public final class TopicChanges {
         writer.change(image -> {
             TopicImage topic = existing(image, id);
             List<MetadataRecord> records = new ArrayList<>(PinnedPartitions.unpin(image, id));
+            records.addAll(TopicImport.end(image, topic.name()));
             records.add(new MetadataRecord.TopicDeleted(id));
             records.addAll(MirrorMarks.unmark(image, topic.name()));
             writer.commit(image, records);

@@ -84,7 +84,8 @@ final class Markers {
                     Shard<?> shard = groups.of(partition.partition());
                     shard.end(producerId, producerEpoch, commit, coordinatorEpoch, origin);
                     written.put(led, shard.decided().until());
-                } else {
+                } else if (!partitions.isImporting(partition.topic())) {
+                    // No transaction has records in a topic that is being imported, and the marker would take the offset of a record.
                     written.put(led, led.log().append(Shard.marker(producerId, producerEpoch, commit, coordinatorEpoch, clock.millis()), origin,
                             led.leaderEpoch(), true).lastOffset() + 1);
                 }

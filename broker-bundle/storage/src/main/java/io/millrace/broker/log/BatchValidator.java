@@ -64,7 +64,7 @@ final class BatchValidator {
         return convert ? convert(records, limits) : records;
     }
 
-    private void checkHeader(MutableRecordBatch batch, Origin origin, LogLimits limits) {
+    static void checkFormat(TopicPartition partition, RecordBatch batch, LogLimits limits) {
         if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
             throw new InvalidRecordException(partition + ": record batches with magic " + batch.magic() + " are not supported; use a client of Kafka 0.11 or later");
         }
@@ -73,7 +73,11 @@ final class BatchValidator {
                     + limits.maxBatchBytes());
         }
         batch.ensureValid();
-        checkCodec(batch);
+        checkCodec(partition, batch);
+    }
+
+    private void checkHeader(MutableRecordBatch batch, Origin origin, LogLimits limits) {
+        checkFormat(partition, batch, limits);
         if (batch.isControlBatch() && origin == Origin.CLIENT) {
             throw new InvalidRecordException(partition + ": clients may not write control batches");
         }
@@ -97,7 +101,7 @@ final class BatchValidator {
         }
     }
 
-    private void checkCodec(RecordBatch batch) {
+    private static void checkCodec(TopicPartition partition, RecordBatch batch) {
         try {
             batch.compressionType();
         } catch (IllegalArgumentException unknown) {
@@ -133,7 +137,7 @@ final class BatchValidator {
         }
         RecordCheck check = new RecordCheck(partition, limits, now);
         if (batch.isCompressed()) {
-            try (UnpackedRecords records = new UnpackedRecords(partition, batch, unpacked(MOST_UNPACKED, limits), largestRecord(limits), buffers)) {
+            try (UnpackedRecords records = unpack(partition, batch, limits)) {
                 for (int left = batch.countOrNull(); left > 0; left--) {
                     records.next();
                     check.next(records.offsetDelta(), records.timestamp(), records.hasKey());
@@ -160,6 +164,10 @@ final class BatchValidator {
         } catch (RuntimeException malformed) {
             throw new InvalidRecordException(partition + ": a batch has malformed records: " + malformed.getMessage(), malformed);
         }
+    }
+
+    static UnpackedRecords unpack(TopicPartition partition, RecordBatch batch, LogLimits limits) {
+        return new UnpackedRecords(partition, batch, unpacked(MOST_UNPACKED, limits), largestRecord(limits), UnpackingBuffers.SHARED);
     }
 
     private static int largestRecord(LogLimits limits) {

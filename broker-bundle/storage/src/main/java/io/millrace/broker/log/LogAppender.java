@@ -45,6 +45,12 @@ final class LogAppender {
         if (!origin.isCoordinator()) {
             place.dir().space().check();
         }
+        if (origin == Origin.IMPORT) {
+            long end = offsets.end();
+            new ImportedBatches(partition, limits).prepare(given, end, leaderEpoch);
+            follow(given, limits, now, waits);
+            return new Appended(end, offsets.end() - 1, RecordBatch.NO_TIMESTAMP, offsets.start(), false);
+        }
         MemoryRecords records = validator.validate(given, origin, limits, now);
         if (records.sizeInBytes() > limits.segmentBytes()) {
             throw new RecordBatchTooLargeException(partition + ": " + records.sizeInBytes() + " bytes exceed segment.bytes=" + limits.segmentBytes());

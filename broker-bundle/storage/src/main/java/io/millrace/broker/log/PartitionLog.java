@@ -257,6 +257,8 @@ public interface PartitionLog {
     enum Origin {
         /** A client: control batches and producer epochs of others are refused. */
         CLIENT,
+        /** A copy of another log: the batches keep their offsets, gaps, timestamps and codec, and have no producer. */
+        IMPORT,
         /** A coordinator of this cluster: may append control batches; sequences are its own business. */
         COORDINATOR,
         /**

@@ -143,7 +143,7 @@ final class SegmentedLog implements PartitionLog {
         boolean waits = mustBeDurable && !limit.writeCaching();
         Appended appended;
         CommitTracker commitment = role.commitTracker();
-        if (commitment != null && mustBeDurable && origin == Origin.CLIENT) {
+        if (commitment != null && mustBeDurable && !origin.isCoordinator()) {
             commitment.checkMinIsr();
         }
         locks.appending().lock();
