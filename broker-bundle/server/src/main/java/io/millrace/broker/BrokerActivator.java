@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.api.broker.Access;
+import io.millrace.api.broker.BackupPins;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Snapshots;
 import io.millrace.api.cluster.Cluster;
@@ -8,11 +9,13 @@ import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.Readiness;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.OtherNodes;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.TieredPartitions;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.broker.local.NodeSnapshots;
+import java.util.Optional;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -31,6 +34,7 @@ public final class BrokerActivator implements BundleActivator {
     private ServiceRegistration<HealthCheck> health;
     private ServiceRegistration<Readiness> readiness;
     private ServiceRegistration<HttpResource> clusterResource;
+    private ServiceRegistration<HttpResource> importResource;
 
     @Override
     public void start(BundleContext context) {
@@ -45,12 +49,15 @@ public final class BrokerActivator implements BundleActivator {
         access = context.registerService(Access.class, server.access(), null);
         snapshots = server.newSnapshots();
         context.registerService(Snapshots.class, snapshots, null);
+        context.registerService(BackupPins.class, server.backupPins(), null);
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         tiers = context.registerService(TieredPartitions.class, server.tieredPartitions(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
         readiness = context.registerService(Readiness.class, server.readiness(), null);
         clusterResource = context.registerService(HttpResource.class, server.clusterResource(), null);
+        importResource = context.registerService(HttpResource.class, server.importResource(
+                () -> Optional.ofNullable(context.getServiceReference(OtherNodes.class)).map(context::getService)), null);
     }
 
     /**
@@ -69,6 +76,7 @@ public final class BrokerActivator implements BundleActivator {
     public void stop(BundleContext context) {
         readiness.unregister();
         clusterResource.unregister();
+        importResource.unregister();
         snapshots.close();
         health.unregister();
         tiers.unregister();

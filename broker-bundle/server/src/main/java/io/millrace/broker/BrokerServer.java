@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.api.broker.Access;
+import io.millrace.api.broker.BackupPins;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.GroupMember;
 import io.millrace.api.broker.SchemaIdValidator;
@@ -8,10 +9,12 @@ import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.Obstacle;
 import io.millrace.api.health.Readiness;
 import io.millrace.api.http.HttpResource;
+import io.millrace.api.http.OtherNodes;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.TieredPartitions;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.objects.ObjectStore;
+import io.millrace.broker.backup.StoredPins;
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.cluster.ClusterJoin;
 import io.millrace.broker.cluster.Exclusion;
@@ -27,6 +30,8 @@ import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.handler.DescribeQuorum;
 import io.millrace.broker.handler.Handlers;
 import io.millrace.broker.handler.UnregisterBroker;
+import io.millrace.broker.imports.ImportResource;
+import io.millrace.broker.imports.Imports;
 import io.millrace.broker.interbroker.InterBrokerClients;
 import io.millrace.broker.local.Coordinators;
 import io.millrace.broker.local.InProcessMembers;
@@ -39,6 +44,7 @@ import io.millrace.broker.log.clean.LogCleaner;
 import io.millrace.broker.login.InitialUsers;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.NodeImage.Address;
+import io.millrace.broker.metadata.TieredTopics;
 import io.millrace.broker.monitor.BrokerMeters;
 import io.millrace.broker.monitor.CleanerHealth;
 import io.millrace.broker.monitor.LogHealth;
@@ -394,7 +400,11 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     /** To be closed by the caller. */
     NodeSnapshots newSnapshots() {
-        return new NodeSnapshots(metadata);
+        return new NodeSnapshots(metadata, tiering::storage);
+    }
+
+    BackupPins backupPins() {
+        return new StoredPins(tiering.store(), metadata.clusterId(), topic -> TieredTopics.state(metadata.image(), topic, 0).enabled());
     }
 
     public LocalLogs localLogs() {
@@ -413,7 +423,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, tiering, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), new Imports(metadata), cleaning, tiering, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */
@@ -429,6 +439,10 @@ public final class BrokerServer implements Broker, AutoCloseable {
     /** @see Cluster#resource */
     HttpResource clusterResource() {
         return cluster.resource();
+    }
+
+    HttpResource importResource(Supplier<Optional<OtherNodes>> others) {
+        return new ImportResource(metadata, access(), others);
     }
 
     /** @see Cluster#isDecommissioned */

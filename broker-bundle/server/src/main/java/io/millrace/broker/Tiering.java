@@ -83,6 +83,10 @@ final class Tiering implements LeadershipListener, HealthCheck, AutoCloseable {
         }
     }
 
+    Optional<ObjectStore> store() {
+        return Optional.ofNullable(store);
+    }
+
     /** Call only once the node has its metadata. */
     Optional<NodeTiers> storage() {
         NodeTiers existing = tiers;

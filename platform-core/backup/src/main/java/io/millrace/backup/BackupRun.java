@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.broker.BackupPins;
 import io.millrace.api.objects.ObjectStore;
 import io.millrace.backup.Repository.Head;
 import io.millrace.backup.Source.Snapshot;
@@ -113,6 +114,10 @@ public final class BackupRun {
         Upload upload = uploads.getLast();
         Catalog previous = upload.catalog();
         Duration keep = keep(previous);
+        BackupPins.Holding needed = RemoteRanges.of(snapshot, repository, previous);
+        if (!needed.ranges().isEmpty()) {
+            source.pin(snapshot, needed);
+        }
         Manifest manifest = copy.copy(snapshot);
         Instant time = keep.isZero() ? now.truncatedTo(ChronoUnit.SECONDS) : now;
         Generation generation = new Generation(
@@ -136,9 +141,8 @@ public final class BackupRun {
         if (!next.equals(all)) {
             upload.mark();
         }
-        // Pins for the manifest's remote segments must be in place here.
         upload.commit(next);
-        return new Result(next, generation, copiedBytes.sum(), cleanUp(all, next));
+        return new Result(next, generation, copiedBytes.sum(), cleanUp(snapshot, all, next));
     }
 
     private Duration keep(Catalog catalog) {
@@ -266,19 +270,21 @@ public final class BackupRun {
         return generations;
     }
 
-    private Optional<String> cleanUp(Catalog before, Catalog after) {
+    private Optional<String> cleanUp(Snapshot snapshot, Catalog before, Catalog after) {
         try {
             if (sweeps) {
                 sweeper.sweep();
             } else {
                 sweeper.expire(before, after);
             }
-            // Pins can be narrowed to the remaining generations here.
             for (ObjectStore.Entry marker : abandoned) {
                 repository.store().delete(marker.key());
             }
             for (Upload upload : uploads) {
                 upload.unmark();
+            }
+            if (sweeps || (!after.equals(before) && after.generations().size() <= FEW_GENERATIONS)) {
+                source.narrowPin(snapshot, RemoteRanges.of(snapshot.clusterId(), repository, after));
             }
             return Optional.empty();
         } catch (IOException e) {

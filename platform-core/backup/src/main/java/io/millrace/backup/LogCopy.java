@@ -78,7 +78,10 @@ final class LogCopy {
                 remote == null
                         ? Optional.empty()
                         : Optional.of(new Manifest.Remote(
-                                remote.startOffset(), remote.endOffset(), upload.blob(remote.segments()))));
+                                remote.url(),
+                                remote.startOffset(),
+                                remote.endOffset(),
+                                upload.blob(remote.segments()))));
     }
 
     private boolean resume(Log previous, boolean trustsEpoch) throws IOException {

@@ -64,7 +64,7 @@ public record Manifest(boolean secured, Blob metadata, List<File> files, List<Lo
     }
 
     /** The offsets of a partition that are in remote storage, and the broker's opaque list of their segments. */
-    public record Remote(long startOffset, long endOffset, Blob segments) {}
+    public record Remote(String url, long startOffset, long endOffset, Blob segments) {}
 
     /** Names become paths, so they must not lead out of their directory. */
     private static void require(String name, String pattern) {
@@ -105,8 +105,10 @@ public record Manifest(boolean secured, Blob metadata, List<File> files, List<Lo
                     .with("start", log.startOffset)
                     .with("end", log.endOffset)
                     .with("last_crc", log.lastCrc));
-            log.remote.ifPresent(remote -> lines.add(remote.segments.addTo(
-                    new Line("remote").with("start", remote.startOffset).with("end", remote.endOffset))));
+            log.remote.ifPresent(remote -> lines.add(remote.segments.addTo(new Line("remote")
+                    .with("url", remote.url)
+                    .with("start", remote.startOffset)
+                    .with("end", remote.endOffset))));
             log.chunks.forEach(chunk -> lines.add(new Line("chunk")
                     .with("key", chunk.key)
                     .with("base", chunk.baseOffset)
@@ -139,7 +141,8 @@ public record Manifest(boolean secured, Blob metadata, List<File> files, List<Lo
                             Optional.empty()));
                 case "remote" ->
                     logs.add(logs.removeLast()
-                            .with(Optional.of(new Remote(line.number("start"), line.number("end"), Blob.of(line)))));
+                            .with(Optional.of(new Remote(
+                                    line.text("url"), line.number("start"), line.number("end"), Blob.of(line)))));
                 case "chunk" ->
                     logs.getLast()
                             .chunks

@@ -109,11 +109,21 @@ public final class Repository {
 
     /** Reads every object of every generation once, and skips generations that expire meanwhile. */
     public Catalog verify() throws IOException {
+        return verify((_, _) -> {});
+    }
+
+    /** Checks the remote segments that a partition refers to. */
+    @FunctionalInterface
+    public interface RemoteCheck {
+        void verify(String clusterId, Manifest.Log log) throws IOException;
+    }
+
+    public Catalog verify(RemoteCheck remotes) throws IOException {
         Catalog catalog = catalog();
         Set<String> checked = new HashSet<>();
         for (Generation generation : catalog.generations().reversed()) {
             try {
-                verify(manifest(generation), checked);
+                verify(generation, remotes, checked);
             } catch (DamagedException e) {
                 if (!hasExpired(generation)) {
                     throw catalog.generations().size() == 1
@@ -142,7 +152,8 @@ public final class Repository {
                 .noneMatch(current -> current.manifest().equals(generation.manifest()));
     }
 
-    private void verify(Manifest manifest, Set<String> checked) throws IOException {
+    private void verify(Generation generation, RemoteCheck remotes, Set<String> checked) throws IOException {
+        Manifest manifest = manifest(generation);
         verify(manifest.metadata(), "the metadata", checked);
         for (Manifest.File file : manifest.files()) {
             for (Blob part : file.parts()) {
@@ -150,8 +161,15 @@ public final class Repository {
             }
         }
         for (Manifest.Log log : manifest.logs()) {
-            if (log.remote().isPresent()) {
-                verify(log.remote().orElseThrow().segments(), "remote segments of " + log.topic(), checked);
+            Blob segments = log.remote().map(Manifest.Remote::segments).orElse(null);
+            if (segments != null && !checked.contains(segments.key())) {
+                verify(segments, "remote segments of " + log.topic(), checked);
+                try {
+                    remotes.verify(generation.clusterId(), log);
+                } catch (IOException e) {
+                    checked.remove(segments.key());
+                    throw new DamagedException(e.getMessage());
+                }
             }
             for (Manifest.Chunk chunk : log.chunks()) {
                 if (!checked.contains(chunk.key())) {

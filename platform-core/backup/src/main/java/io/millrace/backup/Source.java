@@ -1,8 +1,11 @@
 package io.millrace.backup;
 
+import io.millrace.api.broker.BackupPins;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The running cluster that a backup copies. Thread-safe. */
 public interface Source {
@@ -23,7 +26,13 @@ public interface Source {
             boolean secured,
             byte[] metadata,
             List<Partition> partitions,
-            List<File> files) {}
+            List<File> files) {
+
+        /** Returns the nodes that serve its partitions. */
+        public Set<Integer> nodes() {
+            return partitions.stream().map(Partition::node).collect(Collectors.toSet());
+        }
+    }
 
     /** @param path relative to the data directory, with slashes */
     record File(String path, long size, String sha256) {}
@@ -41,7 +50,7 @@ public interface Source {
             Optional<Remote> remote) {}
 
     /** See {@link Manifest.Remote}. */
-    record Remote(long startOffset, long endOffset, byte[] segments) {}
+    record Remote(String url, long startOffset, long endOffset, byte[] segments) {}
 
     Snapshot snapshot() throws IOException;
 
@@ -50,6 +59,14 @@ public interface Source {
 
     /** Returns some of the file's bytes; empty at its end. */
     byte[] file(Snapshot snapshot, String path, long from) throws IOException;
+
+    /** Keeps the snapshot's remote segments from being deleted, and confirms that they still exist. */
+    default void pin(Snapshot snapshot, BackupPins.Holding holding) throws IOException {
+        throw new IOException("this source cannot pin remote segments");
+    }
+
+    /** @see BackupPins#narrow */
+    default void narrowPin(Snapshot snapshot, BackupPins.Holding holding) throws IOException {}
 
     /** Keeps the snapshot for another five minutes. */
     void renew(Snapshot snapshot) throws IOException;

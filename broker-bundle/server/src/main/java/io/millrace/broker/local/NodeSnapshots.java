@@ -1,11 +1,14 @@
 package io.millrace.broker.local;
 
 import io.millrace.api.broker.Snapshots;
+import io.millrace.broker.backup.Parallel;
+import io.millrace.broker.backup.RemoteSnapshot;
 import io.millrace.broker.log.AppendPause;
 import io.millrace.broker.log.LogSnapshot;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
+import io.millrace.broker.tier.TieredStorage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -13,8 +16,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -38,6 +43,7 @@ public final class NodeSnapshots implements Snapshots, AutoCloseable {
     private static final class Snapshot {
         final Map<TopicPartition, LedPartition> led;
         final Map<TopicPartition, LogSnapshot> logs = new ConcurrentHashMap<>();
+        final Map<TopicPartition, RemoteSnapshot> remotes = new ConcurrentHashMap<>();
         final Thread expiry;
         volatile CompletableFuture<Boolean> pause = CompletableFuture.completedFuture(false);
         volatile long usedNanos = System.nanoTime();
@@ -49,11 +55,13 @@ public final class NodeSnapshots implements Snapshots, AutoCloseable {
     }
 
     private final ClusterMetadata metadata;
+    private final Supplier<Optional<? extends TieredStorage>> tiers;
     private final AppendPause appends = new AppendPause();
     private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
 
-    public NodeSnapshots(ClusterMetadata metadata) {
+    public NodeSnapshots(ClusterMetadata metadata, Supplier<Optional<? extends TieredStorage>> tiers) {
         this.metadata = metadata;
+        this.tiers = tiers;
     }
 
     @Override
@@ -68,8 +76,12 @@ public final class NodeSnapshots implements Snapshots, AutoCloseable {
         }
         snapshot.expiry.start();
         for (Map.Entry<TopicPartition, LedPartition> led : snapshot.led.entrySet()) {
-            snapshot.logs.put(
-                    led.getKey(), LogSnapshot.prepare(led.getValue().log().local(), appends));
+            PartitionLog local = led.getValue().log().local();
+            LogSnapshot log = LogSnapshot.prepare(local, appends);
+            snapshot.logs.put(led.getKey(), log);
+            if (local.config().tiered()) {
+                snapshot.remotes.put(led.getKey(), RemoteSnapshot.take(tiers.get(), led.getKey(), log.startOffset()));
+            }
         }
         if (snapshots.get(id) != snapshot) {
             snapshot.logs.values().forEach(LogSnapshot::close);
@@ -141,14 +153,16 @@ public final class NodeSnapshots implements Snapshots, AutoCloseable {
                 }
                 Thread.sleep(COMMIT_POLL_INTERVAL);
             }
+            RemoteSnapshot remote = snapshot.remotes.get(partition);
             partitions.add(new Partition(
                     partition.topic(),
                     led.log().topicId().toString(),
                     partition.partition(),
                     led.leaderEpoch(),
-                    log.startOffset(),
+                    remote == null ? log.startOffset() : remote.tieredEnd(log.endOffset()),
                     log.endOffset(),
-                    log.bytes()));
+                    log.bytes(),
+                    remote == null ? null : remote.describe()));
         }
         // Under another leader, the high watermark may have passed other records at the same offsets.
         checkLeadership(snapshot);
@@ -168,6 +182,11 @@ public final class NodeSnapshots implements Snapshots, AutoCloseable {
             throw new IOException("this node's snapshot does not have partition " + topic + "-" + partition);
         }
         return log.read(offset, maxBytes);
+    }
+
+    @Override
+    public void confirm(String id) throws IOException {
+        Parallel.forEach(get(id).remotes.values(), RemoteSnapshot::confirm);
     }
 
     @Override

@@ -41,6 +41,7 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeTiers.class);
     private static final long TICK_MS = 100;
+    private static final long DEFAULT_RETENTION_CHECK_MS = 300_000;
     private static final int CONTROL_THREADS = 16;
     private static final int DEFAULT_COPIER_THREADS = 10;
 
@@ -63,6 +64,7 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     private final ThreadPoolExecutor control = pool("tier-control-", CONTROL_THREADS);
     private final ThreadPoolExecutor copiers;
     private final long copyBytesPerSecond;
+    private final long retentionBeginsAt;
     /** When the bytes that were sent so far are paid for, by {@link System#nanoTime}. */
     private final AtomicLong copyBudgetAt = new AtomicLong(System.nanoTime());
 
@@ -79,6 +81,9 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
         NodeSettings settings = metadata.settings();
         int threads = (int) settings.number("remote.log.manager.copier.thread.pool.size");
         this.copiers = pool("tier-copier-", threads > 0 ? threads : DEFAULT_COPIER_THREADS);
+        // A raised interval gives the operator time to change the retention of restored topics, as for local ones.
+        long checkMs = settings.number("log.retention.check.interval.ms");
+        this.retentionBeginsAt = checkMs > DEFAULT_RETENTION_CHECK_MS ? TierPolicy.plus(clock.millis(), checkMs) : 0;
         this.copyBytesPerSecond = settings.number("remote.log.manager.copy.max.bytes.per.second");
         this.reads = new RemoteReads(
                 this, cache, settings.number("remote.storage.cache.bytes"), settings.number("disk.reserve.bytes"));
@@ -232,6 +237,11 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     @Override
     public long now() {
         return clock.millis();
+    }
+
+    @Override
+    public long retentionBeginsAt() {
+        return retentionBeginsAt;
     }
 
     @Override

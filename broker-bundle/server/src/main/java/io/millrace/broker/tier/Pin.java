@@ -2,6 +2,9 @@ package io.millrace.broker.tier;
 
 import io.millrace.api.objects.ObjectStore;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +16,15 @@ import org.apache.kafka.common.Uuid;
  * Keeps remote segments from being deleted, for a backup that refers to them. A backup writes its pin and then confirms
  * that the manifest still has the segments; a deleter drops them from the manifest and then reads the pins. So one of
  * the two always sees the other.
+ *
+ * @param location of the backup, for people
+ * @param sequence of the backup's catalog, which orders the pin's writers
  */
-public record Pin(List<Range> ranges) {
+public record Pin(String location, long sequence, List<Range> ranges) {
+
+    public Pin(List<Range> ranges) {
+        this("", -1, ranges);
+    }
 
     private static final Pattern SEGMENT_KEY =
             Pattern.compile("[^/]+/([^/]+)/(\\d+)/segments/" + RemoteSegment.NAME + "\\.\\w+");
@@ -58,7 +68,10 @@ public record Pin(List<Range> ranges) {
     }
 
     public byte[] encode() {
-        Document.Writer out = new Document.Writer("pin");
+        Document.Writer out = new Document.Writer("pin")
+                .line("backup")
+                .field("location", URLEncoder.encode(location, StandardCharsets.UTF_8))
+                .field("sequence", sequence);
         for (Range range : ranges) {
             out.line("range")
                     .field("topic", range.topicId)
@@ -71,7 +84,14 @@ public record Pin(List<Range> ranges) {
 
     /** @param key names the object in errors */
     public static Pin decode(String key, byte[] bytes) throws IOException {
-        return Document.parse(key, "pin", bytes, document -> new Pin(document.all("range", Pin::range)));
+        return Document.parse(
+                key,
+                "pin",
+                bytes,
+                document -> new Pin(
+                        URLDecoder.decode(document.only("backup").text("location"), StandardCharsets.UTF_8),
+                        document.only("backup").getLong("sequence"),
+                        document.all("range", Pin::range)));
     }
 
     private static Range range(Document.Line line) {

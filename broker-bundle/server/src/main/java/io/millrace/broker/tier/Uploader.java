@@ -50,6 +50,11 @@ public final class Uploader implements TieredPartition {
         /** In milliseconds since the epoch. */
         long now();
 
+        /** Returns the time before which {@code retention.ms} and {@code retention.bytes} delete nothing. */
+        default long retentionBeginsAt() {
+            return 0;
+        }
+
         /** Returns a number that no other upload has. */
         long unique();
 
@@ -190,7 +195,9 @@ public final class Uploader implements TieredPartition {
 
     /** Moves the manifest's start offset. */
     private void expire(TierPolicy policy, List<Deletion> requested) throws IOException {
-        TierPolicy.Start expired = policy.logStart();
+        TierPolicy.Start expired = policy.now() < host.retentionBeginsAt()
+                ? new TierPolicy.Start(policy.manifest().startOffset(), host.retentionBeginsAt())
+                : policy.logStart();
         long start = requested.stream().mapToLong(Deletion::offset).reduce(expired.offset(), Math::max);
         if (start > policy.manifest().startOffset()) {
             writer.startAt(start, policy.limits().deleteDelayMs());

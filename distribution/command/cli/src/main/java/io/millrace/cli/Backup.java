@@ -1,14 +1,17 @@
 package io.millrace.cli;
 
+import io.millrace.api.broker.BackupReader;
 import io.millrace.api.objects.ObjectStore;
 import io.millrace.api.objects.ObjectStores;
 import io.millrace.backup.BackupRun;
 import io.millrace.backup.Catalog;
 import io.millrace.backup.Generation;
+import io.millrace.backup.Manifest;
 import io.millrace.backup.Repository;
 import io.millrace.backup.Retention;
 import io.millrace.backup.Source;
 import io.millrace.cli.backup.DirectoryLock;
+import io.millrace.cli.backup.RemoteLogs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,6 +75,9 @@ final class Backup implements Callable<Integer> {
         if ((list && verify) || ((list || verify) && keep != null)) {
             throw new ParameterException(spec.commandLine(), "give only one of --keep, --list and --verify");
         }
+        if (location.namesRemoteStorage() && !verify) {
+            throw new ParameterException(spec.commandLine(), "--remote-storage requires --verify");
+        }
         if (!list && !verify) {
             return backUp();
         }
@@ -80,8 +86,15 @@ final class Backup implements Callable<Integer> {
             if (list) {
                 return list(repository.catalog());
             }
-            Catalog catalog = repository.verify();
-            return print("The backup is intact: ", catalog, "", Map.of());
+            return print("The backup is intact: ", repository, verify(repository), "", Map.of());
+        }
+    }
+
+    private Catalog verify(Repository repository) throws IOException {
+        BackupReader reader = BrokerClasses.backupReader();
+        try (RemoteLogs remotes = location.remoteLogs(repository)) {
+            return repository.verify(
+                    (clusterId, log) -> reader.verify(remotes.of(clusterId, log).orElseThrow()));
         }
     }
 
@@ -100,7 +113,11 @@ final class Backup implements Callable<Integer> {
                 result.cleanupFailure().ifPresent(failure -> System.err.println("warning: " + failure));
                 long copied = result.copiedBytes();
                 return print(
-                        "Backed up ", result.catalog(), "; copied " + size(copied), Map.of("copied_bytes", copied));
+                        "Backed up ",
+                        repository,
+                        result.catalog(),
+                        "; copied " + size(copied),
+                        Map.of("copied_bytes", copied));
             }
         }
     }
@@ -113,7 +130,8 @@ final class Backup implements Callable<Integer> {
         }
     }
 
-    private int print(String before, Catalog catalog, String after, Map<String, Object> more) {
+    private int print(String before, Repository repository, Catalog catalog, String after, Map<String, Object> more)
+            throws IOException {
         Generation newest = catalog.generations().getLast();
         String message = before + describe(newest) + after;
         Map<String, Object> fields = fields(newest);
@@ -124,7 +142,28 @@ final class Backup implements Callable<Integer> {
             message += "\nGenerations: " + catalog.generations().size() + ", the first as of "
                     + catalog.generations().getFirst().time() + "; kept for " + Retention.format(catalog.keep());
         }
+        Optional<String> store = remoteStorage(repository, newest);
+        if (store.isPresent()) {
+            fields.put("remote_storage_url", store.orElseThrow());
+            message += "\nThe backup refers to the remote segments of tiered topics in " + store.orElseThrow()
+                    + ". It needs that store for a restore"
+                    + (location.hasKey() ? ", and its key does not encrypt them." : ".");
+        }
         return output.printResult(message, fields);
+    }
+
+    private static Optional<String> remoteStorage(Repository repository, Generation generation) throws IOException {
+        Manifest manifest;
+        try {
+            manifest = repository.manifest(generation);
+        } catch (IOException e) {
+            // A schedule may have replaced the generation already.
+            manifest = repository.manifest(repository.catalog().generations().getLast());
+        }
+        return manifest.logs().stream()
+                .flatMap(log -> log.remote().stream())
+                .map(Manifest.Remote::url)
+                .findAny();
     }
 
     private int list(Catalog catalog) {

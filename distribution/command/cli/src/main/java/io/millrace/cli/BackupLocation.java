@@ -4,6 +4,7 @@ import io.millrace.api.objects.ObjectStore;
 import io.millrace.api.objects.ObjectStores;
 import io.millrace.backup.KeyFile;
 import io.millrace.backup.Repository;
+import io.millrace.cli.backup.RemoteLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,24 @@ final class BackupLocation {
             paramLabel = "FILE",
             description = "A file with the passphrase of an encrypted backup.")
     private Path keyFile;
+
+    @Option(
+            names = "--remote-storage",
+            paramLabel = "URL",
+            description = "Where to read the remote segments of tiered topics, if not at the URL that the cluster had.")
+    private String remoteStorage;
+
+    boolean hasKey() {
+        return keyFile != null;
+    }
+
+    boolean namesRemoteStorage() {
+        return remoteStorage != null;
+    }
+
+    RemoteLogs remoteLogs(Repository backup) {
+        return new RemoteLogs(backup, Optional.ofNullable(remoteStorage));
+    }
 
     ObjectStore open() throws IOException {
         return ObjectStores.open(url, Map.of());

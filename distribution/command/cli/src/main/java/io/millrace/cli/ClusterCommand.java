@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             ClusterDecommission.class,
             ClusterMaintenance.class,
             ClusterRebalance.class,
+            ClusterBackupPins.class,
             ClusterMoves.class,
             ClusterWait.class,
             ClusterElect.class,

@@ -61,7 +61,7 @@ final class ClusterRecover implements Callable<Integer> {
         return new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader());
     }
 
-    private static URL[] jars() throws IOException {
+    static URL[] jars() throws IOException {
         List<URL> jars = new ArrayList<>();
         for (String directory : List.of("lib", "system")) {
             try (Stream<Path> files = Files.find(

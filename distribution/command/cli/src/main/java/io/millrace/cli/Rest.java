@@ -67,6 +67,10 @@ final class Rest {
         return send(method, path, null, Json.line(json).getBytes(StandardCharsets.UTF_8), ANSWER_MILLIS);
     }
 
+    Object sendBytes(String method, String path, byte[] bytes) throws IOException {
+        return send(method, path, null, bytes, "application/octet-stream", ANSWER_MILLIS, null);
+    }
+
     /** Receives the lines of a streamed response. */
     interface Lines {
         /**
@@ -78,7 +82,7 @@ final class Rest {
 
     /** @return whether the response was read to its end; otherwise the connection is closed */
     boolean postForLines(String path, Object json, Lines lines) throws IOException {
-        return (Boolean) send("POST", path, null, Json.line(json).getBytes(StandardCharsets.UTF_8), ANSWER_MILLIS, lines);
+        return (Boolean) send("POST", path, null, Json.line(json).getBytes(StandardCharsets.UTF_8), "application/json", ANSWER_MILLIS, lines);
     }
 
     private static boolean read(HttpURLConnection connection, Lines lines) throws IOException {
@@ -98,11 +102,11 @@ final class Rest {
     }
 
     private Object send(String method, String path, Path file, byte[] json, int answerMillis) throws IOException {
-        return send(method, path, file, json, answerMillis, null);
+        return send(method, path, file, json, "application/json", answerMillis, null);
     }
 
     /** @param lines null to read the whole response at once */
-    private Object send(String method, String path, Path file, byte[] json, int answerMillis, Lines lines) throws IOException {
+    private Object send(String method, String path, Path file, byte[] bytes, String type, int answerMillis, Lines lines) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
         login.apply(connection);
         connection.setConnectTimeout(CONNECT_MILLIS);
@@ -116,12 +120,12 @@ final class Rest {
                 try (OutputStream body = connection.getOutputStream()) {
                     Files.copy(file, body);
                 }
-            } else if (json != null) {
+            } else if (bytes != null) {
                 connection.setDoOutput(true);
-                connection.setRequestProperty("Content-Type", "application/json");
-                connection.setFixedLengthStreamingMode(json.length);
+                connection.setRequestProperty("Content-Type", type);
+                connection.setFixedLengthStreamingMode(bytes.length);
                 try (OutputStream body = connection.getOutputStream()) {
-                    body.write(json);
+                    body.write(bytes);
                 }
             } else if (!method.equals("GET") && !method.equals("DELETE")) {
                 connection.setDoOutput(true);

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.api.broker.BackupPins;
 import io.millrace.backup.Source;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -7,13 +8,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads snapshots through a node's {@code /backups} routes. */
 record RestBackupSource(Rest rest) implements Source {
 
     @Override
     public Snapshot snapshot() throws IOException {
-        Map<?, ?> json = (Map<?, ?>) send("POST", "/backups");
+        Map<?, ?> json = (Map<?, ?>) send("POST", "/backups?remote=true");
         List<Partition> partitions = new ArrayList<>();
         ((Map<?, ?>) json.get("partitions")).forEach((node, led) -> {
             for (Object each : (List<?>) led) {
@@ -26,7 +28,7 @@ record RestBackupSource(Rest rest) implements Source {
                         number(each, "start_offset").longValue(),
                         number(each, "end_offset").longValue(),
                         number(each, "bytes").longValue(),
-                        Optional.empty()));
+                        Optional.ofNullable(((Map<?, ?>) each).get("remote")).map(RestBackupSource::remote)));
             }
         });
         List<File> files = new ArrayList<>();
@@ -40,6 +42,14 @@ record RestBackupSource(Rest rest) implements Source {
                 Base64.getDecoder().decode(text(json, "metadata")),
                 partitions,
                 files);
+    }
+
+    private static Remote remote(Object json) {
+        return new Remote(
+                text(json, "url"),
+                number(json, "start_offset").longValue(),
+                number(json, "end_offset").longValue(),
+                Base64.getDecoder().decode(text(json, "segments")));
     }
 
     private static String text(Object json, String field) {
@@ -61,6 +71,43 @@ record RestBackupSource(Rest rest) implements Source {
     @Override
     public byte[] file(Snapshot snapshot, String path, long from) throws IOException {
         return (byte[]) send("GET", "/backups/" + snapshot.id() + "/files?path=" + Rest.encode(path) + "&from=" + from);
+    }
+
+    @Override
+    public void pin(Snapshot snapshot, BackupPins.Holding holding) throws IOException {
+        String nodes = snapshot.nodes().stream().map(String::valueOf).collect(Collectors.joining(","));
+        try {
+            rest.sendJson("POST", "/backups/" + snapshot.id() + "/pin?nodes=" + nodes, json(holding));
+        } catch (Rest.Refusal e) {
+            throw e.status() == 503 ? new UnavailableException(e.getMessage()) : e;
+        }
+    }
+
+    @Override
+    public void narrowPin(Snapshot snapshot, BackupPins.Holding holding) throws IOException {
+        try {
+            rest.sendJson("POST", "/backups/" + snapshot.id() + "/narrow", json(holding));
+        } catch (Rest.Refusal e) {
+            // An earlier release has no pins.
+            if (e.status() != 404) {
+                throw e;
+            }
+        }
+    }
+
+    private static Map<String, Object> json(BackupPins.Holding holding) {
+        List<?> ranges = holding.ranges().stream()
+                .map(range -> Map.of(
+                        "topic_id", range.topicId(),
+                        "partition", range.partition(),
+                        "start_offset", range.startOffset(),
+                        "end_offset", range.endOffset()))
+                .toList();
+        return Map.of(
+                "repository", holding.repository(),
+                "location", holding.location(),
+                "sequence", holding.sequence(),
+                "ranges", ranges);
     }
 
     @Override

@@ -30,6 +30,16 @@ final class RestTarget {
     @Option(names = "--ca", paramLabel = "FILE", description = "CA certificate to trust, in PEM format (default: $$MILLRACE_CA).")
     private String authority;
 
+    /** For a command that declares the options itself. Each is null if it is not given. */
+    static RestTarget of(Path data, String url, String user, String authority) {
+        RestTarget named = new RestTarget();
+        named.target = Target.of(data);
+        named.url = url;
+        named.user = user;
+        named.authority = authority;
+        return named;
+    }
+
     Target target() {
         return target;
     }

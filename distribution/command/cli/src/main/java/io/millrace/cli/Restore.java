@@ -1,22 +1,27 @@
 package io.millrace.cli;
 
+import io.millrace.api.broker.BackupReader;
 import io.millrace.api.objects.ObjectStore;
 import io.millrace.backup.Generation;
 import io.millrace.backup.Manifest;
 import io.millrace.backup.Repository;
 import io.millrace.cli.backup.BackupTime;
+import io.millrace.cli.backup.RemoteLogs;
 import io.millrace.cli.backup.RestoreRun;
 import java.io.IOException;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "restore",
@@ -24,15 +29,15 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Create the first node of a new cluster from a backup, with the same offsets.",
-            "Start that node afterwards, and add further nodes with --join."
+            "Start that node afterwards, and add further nodes with --join.",
+            "With --topic, restore one topic into a running cluster instead."
         })
 final class Restore implements Callable<Integer> {
 
     private static final String COMMAND = "io.millrace.broker.RestoreCommand";
-    private static final String RETENTION_WARNING =
-            "Retention applies to the restored records: minutes after the start,"
-                    + " the node deletes those that are older than their topic's retention.ms. To keep them, add"
-                    + " --set log.retention.check.interval.ms=86400000, and raise retention.ms within that day.";
+    private static final String RETENTION_WARNING = "Retention applies to the restored records: soon after the start,"
+            + " the node deletes those that are older than their topic's retention.ms. To keep them, add"
+            + " --set log.retention.check.interval.ms=86400000, and raise retention.ms within that day.";
 
     @Mixin
     private BackupLocation location;
@@ -53,7 +58,8 @@ final class Restore implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "New or empty data directory (default: $$MILLRACE_DATA, or data).")
+            description =
+                    "New or empty data directory; with --topic, that of a running node (default: $$MILLRACE_DATA, or data).")
     private Path data;
 
     @Option(
@@ -67,10 +73,23 @@ final class Restore implements Callable<Integer> {
     private int nodeId = 1;
 
     @Mixin
+    private RestoreTopic topic;
+
+    @Mixin
     private Output output;
 
+    @Spec
+    private CommandSpec spec;
+
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+        for (String option : topic.isRequested() ? List.of("--log-dirs", "--node-id") : RestoreTopic.OPTIONS) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        option + (topic.isRequested() ? " does not apply to" : " requires") + " --topic");
+            }
+        }
         if (nodeId < 0) {
             throw new IOException("--node-id " + nodeId + " is negative; node ids begin at 0");
         }
@@ -78,28 +97,38 @@ final class Restore implements Callable<Integer> {
         try (ObjectStore store = location.openExisting()) {
             Repository backup = location.repository(store);
             Generation generation = backup.catalog().select(time, Optional.ofNullable(cluster));
-            try {
-                return restore(backup, generation);
+            try (RemoteLogs remotes = location.remoteLogs(backup)) {
+                return topic.isRequested()
+                        ? topic.run(backup, generation, remotes, data, output)
+                        : restore(backup, generation, remotes);
             } catch (IOException e) {
                 throw backup.explain(e, generation);
             }
         }
     }
 
-    private int restore(Repository backup, Generation generation) throws IOException {
+    private int restore(Repository backup, Generation generation, RemoteLogs remotes) throws IOException {
         Manifest manifest = backup.manifest(generation);
         Path target = Target.folder(data);
         List<Path> directories = logDirs.stream()
                 .map(directory -> directory.toAbsolutePath().normalize())
                 .distinct()
                 .toList();
+        Map<String, BackupReader.RemoteLog> tiered = new HashMap<>();
+        for (Manifest.Log log : manifest.logs()) {
+            remotes.of(generation.clusterId(), log)
+                    .ifPresent(remote -> tiered.put(log.topic() + "-" + log.partition(), remote));
+        }
+        Optional<String> store =
+                tiered.values().stream().findAny().map(remote -> remote.store().url());
         String clusterId = new RestoreRun(backup, target, directories)
                 .run(
                         manifest,
                         (metadata, used, offsets) -> complete(
-                                target.resolve("broker"), nodeId, metadata, used, offsets, manifest.secured()));
+                                target.resolve("broker"), nodeId, metadata, used, offsets, tiered, manifest.secured()));
         Map<String, Object> fields = Backup.fields(generation);
         fields.put("new_cluster_id", clusterId);
+        store.ifPresent(url -> fields.put("remote_storage_url", url));
         return output.printResult(
                 "Restored " + Backup.describe(generation) + "\nStart node " + nodeId + " of the new cluster "
                         + clusterId
@@ -112,6 +141,11 @@ final class Restore implements Callable<Integer> {
                                                 directories.stream()
                                                         .map(Path::toString)
                                                         .toList()))
+                        + store.map(url -> " --set remote.storage.url=" + url
+                                        + "\nAll nodes need that setting: the remote segments were copied to " + url
+                                        + "/"
+                                        + clusterId)
+                                .orElse("")
                         + (manifest.secured()
                                 ? "\nThe cluster was secured: add --etc with its configuration directory, or --secure"
                                 : "")
@@ -120,12 +154,8 @@ final class Restore implements Callable<Integer> {
     }
 
     private static String complete(Object... arguments) throws IOException {
-        try (URLClassLoader loader = ClusterRecover.brokerClasses()) {
-            return (String) ((Callable<?>)
-                            loader.loadClass(COMMAND).getConstructors()[0].newInstance(arguments))
-                    .call();
-        } catch (ReflectiveOperationException e) {
-            throw new IOException(COMMAND + " cannot be loaded: " + e + "; unpack the distribution again", e);
+        try {
+            return (String) ((Callable<?>) BrokerClasses.create(COMMAND, arguments)).call();
         } catch (IOException e) {
             throw e;
         } catch (Exception e) {

@@ -37,6 +37,13 @@ final class Target {
         return named.toAbsolutePath().normalize();
     }
 
+    /** @param data null if it is not given */
+    static Target of(Path data) {
+        Target target = new Target();
+        target.data = data;
+        return target;
+    }
+
     boolean isNamed() {
         return data != null;
     }

@@ -27,7 +27,7 @@ class BundlesTest {
     @Test
     void whatStartsTheFrameworkUsesOfBundlesWhatReadsTextAndLocksFilesOnly() {
         assertThat(strangers("io.millrace.launcher", List.of("api.text", "api.lock"))).isEmpty();
-        assertThat(strangers("io.millrace.cli", List.of("launcher", "api.text", "api.objects", "admin", "backup"))).isEmpty();
+        assertThat(strangers("io.millrace.cli", List.of("launcher", "api.text", "api.objects", "api.broker", "admin", "backup"))).isEmpty();
     }
 
     @Test

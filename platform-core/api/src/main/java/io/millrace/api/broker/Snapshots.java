@@ -13,7 +13,11 @@ import java.util.Map;
  */
 public interface Snapshots {
 
-    /** @param bytes the size of its log */
+    /**
+     * @param startOffset where the records to copy begin
+     * @param bytes the size of its log on this node
+     * @param remote the records before the start offset; null if there are none
+     */
     record Partition(
             String topic,
             String topicId,
@@ -21,7 +25,29 @@ public interface Snapshots {
             int leaderEpoch,
             long startOffset,
             long endOffset,
-            long bytes) {}
+            long bytes,
+            Remote remote) {
+
+        public Partition(
+                String topic,
+                String topicId,
+                int partition,
+                int leaderEpoch,
+                long startOffset,
+                long endOffset,
+                long bytes) {
+            this(topic, topicId, partition, leaderEpoch, startOffset, endOffset, bytes, null);
+        }
+    }
+
+    /**
+     * Offsets in tiered storage. A backup may refer to them once it has {@linkplain BackupPins#widen pinned} them and
+     * {@link #confirm} has succeeded.
+     *
+     * @param url of the store
+     * @param segments opaque, for a restore
+     */
+    record Remote(String url, long startOffset, long endOffset, byte[] segments) {}
 
     /**
      * The metadata that does not depend on the cluster's nodes.
@@ -47,6 +73,11 @@ public interface Snapshots {
      * @param maxBytes exceeded only by a single batch
      */
     byte[] read(String id, String topic, int partition, long offset, int maxBytes) throws IOException;
+
+    /** Checks that none of the remote segments has been deleted since the snapshot. Blocks for the store. */
+    default void confirm(String id) throws IOException {
+        throw new IOException("this broker has no tiered storage");
+    }
 
     /** A snapshot that is neither read nor renewed is released after five minutes. */
     void renew(String id) throws IOException;

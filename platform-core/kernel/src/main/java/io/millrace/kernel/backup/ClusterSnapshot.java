@@ -100,6 +100,7 @@ record ClusterSnapshot(String id, Snapshots local, PeerNodes peers) {
             case "prepare" -> local.prepare(id);
             case "pause" -> local.pause(id);
             case "cut" -> result = local.cut(id);
+            case "confirm" -> local.confirm(id);
             case "renew" -> local.renew(id);
             case "release" -> local.release(id);
             default -> throw new IllegalArgumentException(step);

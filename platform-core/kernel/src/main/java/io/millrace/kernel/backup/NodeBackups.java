@@ -1,6 +1,7 @@
 package io.millrace.kernel.backup;
 
 import io.millrace.api.broker.Access;
+import io.millrace.api.broker.BackupPins;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.Snapshots;
 import io.millrace.api.cluster.ClusterNode;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -67,11 +69,15 @@ public final class NodeBackups {
         return broker.clusterId();
     }
 
-    Taken take() throws IOException, InterruptedException {
+    /** @param keepsRemote whether the caller records and pins remote segments; one of an earlier release ignores them */
+    Taken take(boolean keepsRemote) throws IOException, InterruptedException {
         ClusterSnapshot snapshot = snapshot(UUID.randomUUID().toString());
         checkPlugins();
         try {
             ClusterSnapshot.Result result = snapshot.take();
+            if (!keepsRemote) {
+                result.partitions().values().forEach(NodeBackups::checkLocal);
+            }
             return new Taken(
                     snapshot.id(),
                     clusterId(),
@@ -89,6 +95,17 @@ public final class NodeBackups {
         }
     }
 
+    private static void checkLocal(List<Snapshots.Partition> partitions) {
+        for (Snapshots.Partition partition : partitions) {
+            if (partition.remote() != null) {
+                throw new HttpError(
+                        409,
+                        "topic " + partition.topic() + " has records in tiered storage, which this client would leave"
+                                + " out; use the 'millrace backup' of the cluster's release");
+            }
+        }
+    }
+
     /** This node's plugins stand for the cluster's. */
     private void checkPlugins() throws IOException {
         List<HealthCheck.Finding> problems =
@@ -97,6 +114,23 @@ public final class NodeBackups {
             throw new IOException("plugin " + problems.getFirst().name() + " on node " + peers.self() + ": "
                     + problems.getFirst().detail());
         }
+    }
+
+    /** @param nodes those that serve the snapshot's remote segments; each must confirm them */
+    void pin(ClusterSnapshot snapshot, BackupPins.Holding holding, Set<Integer> nodes)
+            throws IOException, InterruptedException {
+        pins().widen(holding);
+        if (!snapshot.onAll(peers.others(), "POST", "confirm").keySet().containsAll(nodes)) {
+            throw new IOException("one of the nodes " + nodes + " has gone down");
+        }
+    }
+
+    BackupPins pins() {
+        BackupPins pins = service(BackupPins.class);
+        if (pins == null) {
+            throw new HttpError(409, "this node has no broker of its own, and so no tiered storage");
+        }
+        return pins;
     }
 
     byte[] file(String path, long from) throws IOException {
