@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogReader.Isolation;
 import io.millrace.api.log.LogSlice;
+import io.millrace.api.log.UnknownStartOffsetException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -104,12 +104,7 @@ class TieredReadsTest {
         assertThat(offset(1, "epochs", ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP))
                 .isEqualTo("0 in 0");
         send("epochs", 10, 90, 30);
-        queues.admin
-                .alterPartitionReassignments(
-                        Map.of(new TopicPartition("epochs", 0), Optional.of(new NewPartitionReassignment(List.of(2)))))
-                .all()
-                .get();
-        await(() -> offset(2, "epochs", ListOffsetsRequest.LATEST_TIMESTAMP).equals("3 in 1"));
+        moveToNode2("epochs");
         send("epochs", 95, 50);
         awaitLocalStart(2, "epochs", 4);
 
@@ -159,9 +154,7 @@ class TieredReadsTest {
                 .all()
                 .get();
         send("near", 1);
-        List<LogReader> readers = Stream.of(1, 2)
-                .map(id -> node(id).localLogs().reader("away", 0).orElseThrow())
-                .toList();
+        List<LogReader> readers = readers("away");
 
         withoutStore(() -> {
             assertThat(fetch(1, "", FOREVER_MS, 0, "away", "near"))
@@ -184,6 +177,32 @@ class TieredReadsTest {
         for (LogReader reader : readers) {
             await(() -> reader.read(1, 1, Isolation.READ_COMMITTED).nextOffset() == 2);
         }
+    }
+
+    @Test
+    void aNewLeaderWithoutItsManifestServesLocalRecordsAndNamesNoStartOffset() throws Exception {
+        create("moved", List.of(1, 2));
+        send("moved", 1, 2, 3);
+        awaitLocalStart(1, "moved", 2);
+        await(() -> fetch(2, "b", 0, 0, "moved").getFirst().errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code());
+        List<LogReader> readers = readers("moved");
+
+        withoutStore(() -> {
+            moveToNode2("moved");
+            send("moved", 4);
+            PartitionData local = fetch(2, "", FOREVER_MS, 3, "moved").getFirst();
+            assertThat(local.records().sizeInBytes()).isPositive();
+            assertThat(local.logStartOffset()).isEqualTo(-1);
+            await(() -> fetch(2, "", 50, 0, "moved").getFirst().errorCode() == Errors.KAFKA_STORAGE_ERROR.code());
+            readers.parallelStream()
+                    .forEach(reader ->
+                            assertThatThrownBy(reader::startOffset).isInstanceOf(UnknownStartOffsetException.class));
+            return null;
+        });
+
+        assertThat(fetch(2, "", FOREVER_MS, 0, "moved").getFirst().records().sizeInBytes())
+                .isPositive();
+        assertThat(readers).map(LogReader::startOffset).containsOnly(0L);
     }
 
     @Test
@@ -296,6 +315,21 @@ class TieredReadsTest {
                 .all()
                 .get();
         await(() -> offset(1, topic, ListOffsetsRequest.LATEST_TIMESTAMP).equals("0 in 0"));
+    }
+
+    private static void moveToNode2(String topic) throws Exception {
+        queues.admin
+                .alterPartitionReassignments(
+                        Map.of(new TopicPartition(topic, 0), Optional.of(new NewPartitionReassignment(List.of(2)))))
+                .all()
+                .get();
+        await(() -> offset(2, topic, ListOffsetsRequest.LATEST_TIMESTAMP).endsWith(" in 1"));
+    }
+
+    private static List<LogReader> readers(String topic) {
+        return NODES.stream()
+                .map(node -> node.localLogs().reader(topic, 0).orElseThrow())
+                .toList();
     }
 
     private static void send(String topic, long... timestamps) throws Exception {

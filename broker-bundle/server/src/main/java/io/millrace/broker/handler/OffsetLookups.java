@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class OffsetLookups {
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
-    /** For a request in which other partitions have their result. The client asks again for the rest. */
-    private static final Duration MAX_DELAY_OF_OTHERS = Duration.ofMillis(500);
+    /** How long finished lookups wait while no load ends. The client asks again for the rest. */
+    private static final Duration MAX_STALL = Duration.ofSeconds(1);
 
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -55,16 +55,19 @@ final class OffsetLookups {
 
     /** @param timeoutMs the request's; 0 if it has none */
     void awaitRemote(int timeoutMs) throws InterruptedException {
-        long wait = (hasResults ? MAX_DELAY_OF_OTHERS : MAX_WAIT).toMillis();
-        long deadline = System.nanoTime()
-                + Duration.ofMillis(timeoutMs > 0 ? Math.min(timeoutMs, wait) : wait)
-                        .toNanos();
-        while (!pending.isEmpty() && deadline - System.nanoTime() > 0) {
+        long start = System.nanoTime();
+        long limit =
+                (timeoutMs > 0 && timeoutMs < MAX_WAIT.toMillis() ? Duration.ofMillis(timeoutMs) : MAX_WAIT).toNanos();
+        long progressedAt = start;
+        while (!pending.isEmpty()
+                && System.nanoTime() - start < limit
+                && !(hasResults && System.nanoTime() - progressedAt > MAX_STALL.toNanos())) {
             pending.element().cause.awaitRetry(POLL);
             for (int left = pending.size(); left > 0; left--) {
                 Pending next = pending.remove();
                 if (next.cause.isRetryDue()) {
-                    attempt(next.lookup, next.result);
+                    hasResults |= attempt(next.lookup, next.result);
+                    progressedAt = System.nanoTime();
                 } else {
                     pending.add(next);
                 }

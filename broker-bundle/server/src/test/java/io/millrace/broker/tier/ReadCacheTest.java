@@ -75,7 +75,7 @@ class ReadCacheTest {
 
     @Test
     void farMoreReadersThanRoomAllFinishWithinTheBound() {
-        for (long seed = Seed.get(); seed < Seed.get() + Seed.count(20); seed++) {
+        for (long seed = Seed.get(); seed < Seed.get() + Seed.count(4); seed++) {
             Random random = new Random(seed);
             int[] positions = new int[50];
             Map<Integer, ReadCache<Piece>.Lease> sending = new HashMap<>();

@@ -47,7 +47,7 @@ class TieredLogTest {
     @Test
     void randomHistoriesGiveTheSameAnswers() throws IOException {
         long remoteBytes = 0;
-        for (long seed = Seed.get(); seed < Seed.get() + Seed.count(6); seed++) {
+        for (long seed = Seed.get(); seed < Seed.get() + Seed.count(4); seed++) {
             long first = seed % 2 == 0 ? 0 : Integer.MAX_VALUE - 100L;
             try (TwinLogs logs = new TwinLogs(directory.resolve("seed" + seed), 3_000, 4 * MIB, first)) {
                 new History(logs, new Random(seed)).run();

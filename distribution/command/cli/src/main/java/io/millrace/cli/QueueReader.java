@@ -8,12 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Receives records as a member of a share group. Not thread-safe. */
@@ -22,6 +25,8 @@ final class QueueReader {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** Without {@code --follow}, a queue that delivers nothing for this long counts as empty. */
     private static final Duration IDLE = Duration.ofSeconds(2);
+    /** Likewise while the next records are in the remote store, which may be slow. */
+    private static final Duration REMOTE_IDLE = Duration.ofSeconds(15);
 
     private static final int MAX_POLL_RECORDS = 500;
 
@@ -64,7 +69,8 @@ final class QueueReader {
             boolean started = false;
             boolean received = false;
             long idleSince = System.nanoTime();
-            while (!handler.isDone() && (follow || System.nanoTime() - idleSince < IDLE.toNanos())) {
+            while (!handler.isDone()
+                    && (follow || !isDrained(admin, Duration.ofNanos(System.nanoTime() - idleSince)))) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_INTERVAL);
                 handler.handle(consumer, records);
                 received |= !records.isEmpty();
@@ -79,6 +85,43 @@ final class QueueReader {
             }
         } catch (KafkaException e) {
             throw KafkaResults.toIOException(e);
+        }
+    }
+
+    private boolean isDrained(Admin admin, Duration idle) throws InterruptedException {
+        if (idle.compareTo(IDLE) < 0) {
+            return false;
+        }
+        if (!hasRemoteBacklog(admin)) {
+            return true;
+        }
+        if (idle.compareTo(REMOTE_IDLE) < 0) {
+            return false;
+        }
+        System.err.println("warning: share group " + group + " has unfinished records in the remote store; they are"
+                + " locked or delayed, or the store is unavailable: see 'millrace status'");
+        return true;
+    }
+
+    private boolean hasRemoteBacklog(Admin admin) throws InterruptedException {
+        try {
+            Map<TopicPartition, Long> starts = new HashMap<>();
+            Map<TopicPartition, OffsetSpec> local = new HashMap<>();
+            admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                    .partitionsToOffsetInfo(group)
+                    .get()
+                    .forEach((partition, info) -> {
+                        if (info != null && topics.contains(partition.topic())) {
+                            starts.put(partition, info.startOffset());
+                            local.put(partition, OffsetSpec.earliestLocal());
+                        }
+                    });
+            return admin.listOffsets(local).all().get().entrySet().stream()
+                    .anyMatch(found ->
+                            starts.get(found.getKey()) < found.getValue().offset());
+        } catch (ExecutionException _) {
+            // A member need not have the permission to describe its group.
+            return false;
         }
     }
 

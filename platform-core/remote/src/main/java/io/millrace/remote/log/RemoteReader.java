@@ -63,6 +63,10 @@ final class RemoteReader implements LogReader {
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
         PartitionData data = fetch(offset, maxBytes, isolation, 0);
+        if (FetchResponse.recordsSize(data) == 0 && offset < end(data, isolation)) {
+            // The leader is loading the records from its remote store.
+            data = fetch(offset, maxBytes, isolation, MAX_WAIT_MS);
+        }
         MemoryRecords records = (MemoryRecords) data.records();
         ByteBuffer batches = records == null ? EMPTY : records.buffer().duplicate();
         long next = offset;
@@ -130,7 +134,10 @@ final class RemoteReader implements LogReader {
             if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
                 throw new OffsetOutOfRangeException("offset " + offset + " is out of range for " + partition);
             }
-            check(Errors.forCode(data.errorCode()));
+            // Only an error of a Millrace node's remote store comes with a high watermark. The caller reads again.
+            if (data.errorCode() != Errors.KAFKA_STORAGE_ERROR.code() || data.highWatermark() < 0) {
+                check(Errors.forCode(data.errorCode()));
+            }
             return data;
         });
     }
