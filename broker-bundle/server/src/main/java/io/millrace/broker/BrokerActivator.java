@@ -25,6 +25,7 @@ public final class BrokerActivator implements BundleActivator {
 
     private BrokerServer server;
     private NodeSnapshots snapshots;
+    private MirrorRoutes mirrors;
     private ServiceRegistration<LocalLogs> localLogs;
     private ServiceRegistration<Access> access;
     private ServiceRegistration<Broker> broker;
@@ -58,6 +59,8 @@ public final class BrokerActivator implements BundleActivator {
         clusterResource = context.registerService(HttpResource.class, server.clusterResource(), null);
         importResource = context.registerService(HttpResource.class, server.importResource(
                 () -> Optional.ofNullable(context.getServiceReference(OtherNodes.class)).map(context::getService)), null);
+        mirrors = server.newMirrorRoutes(NodeConfig.of(context).get("schemas.topic"));
+        context.registerService(new String[] {HttpResource.class.getName(), HealthCheck.class.getName(), MeterSource.class.getName()}, mirrors, null);
     }
 
     /**
@@ -77,6 +80,7 @@ public final class BrokerActivator implements BundleActivator {
         readiness.unregister();
         clusterResource.unregister();
         importResource.unregister();
+        mirrors.close();
         snapshots.close();
         health.unregister();
         tiers.unregister();

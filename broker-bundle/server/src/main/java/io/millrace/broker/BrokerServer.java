@@ -407,6 +407,11 @@ public final class BrokerServer implements Broker, AutoCloseable {
         return new StoredPins(tiering.store(), metadata.clusterId(), topic -> TieredTopics.state(metadata.image(), topic, 0).enabled());
     }
 
+    /** To be closed by the caller. */
+    MirrorRoutes newMirrorRoutes(String schemasTopic) {
+        return new MirrorRoutes(this, metadata, schemasTopic);
+    }
+
     public LocalLogs localLogs() {
         return localLogs;
     }

@@ -2,6 +2,7 @@ package io.millrace.remote;
 
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.http.HttpResource;
 import io.millrace.remote.settings.ClusterSettings;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -16,6 +17,7 @@ public final class Activator implements BundleActivator {
         NodeConfig config = NodeConfig.of(context);
         cluster = new RemoteCluster(context, ClusterSettings.of(config), LocalIdentity.of(context, config));
         context.registerService(HealthCheck.class, cluster, null);
+        context.registerService(HttpResource.class, new MirrorsUnsupported(), null);
         cluster.start();
     }
 

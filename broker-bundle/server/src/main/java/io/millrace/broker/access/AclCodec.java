@@ -31,7 +31,7 @@ public final class AclCodec {
                 entry.principal() + resource.name());
     }
 
-    static AclBinding decode(String text) {
+    public static AclBinding decode(String text) {
         String[] parts = text.split(SEPARATOR, PARTS);
         int length = Integer.parseInt(parts[5]);
         return new AclBinding(

@@ -55,7 +55,7 @@ final class AlterConfigs implements Handler {
                 }
                 ConfigAuthorization.check(call, AclOperation.ALTER_CONFIGS, asked.resourceType(), asked.resourceName());
                 Map<String, String> config = config(asked);
-                metadata.configChanges().alter(resource, ProtectedTopics.keepingCompaction(resource,
+                metadata.configChanges().alter(resource, ProtectedTopics.guarding(metadata.image(), resource,
                         ConfigAuthorization.checkingDeadLetterTopic(call, resource, _ -> config)), request.validateOnly());
             } catch (RuntimeException refused) {
                 Errors error = Failure.of(call, asked.resourceName(), refused);

@@ -2,6 +2,7 @@ package io.millrace.broker.handler;
 
 import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.MirrorMarks;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.metadata.TopicRules;
@@ -61,6 +62,7 @@ final class CreatePartitions implements Handler {
                     throw Errors.INVALID_REQUEST.exception("topic " + asked.name() + " occurs twice in the request");
                 }
                 call.check(AclOperation.ALTER, ResourceType.TOPIC, asked.name());
+                MirrorMarks.checkWritable(metadata.image(), asked.name());
                 create(asked, request.validateOnly(), quota);
             } catch (RuntimeException refused) {
                 Errors error = Failure.of(call, asked.name(), refused);

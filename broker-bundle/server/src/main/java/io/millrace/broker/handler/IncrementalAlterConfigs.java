@@ -68,7 +68,7 @@ final class IncrementalAlterConfigs implements Handler {
         switch (resource.type()) {
             case TOPIC, BROKER, GROUP, CLIENT_METRICS ->
                 metadata.configChanges().alter(resource,
-                        ProtectedTopics.keepingCompaction(resource, ConfigAuthorization.checkingDeadLetterTopic(call, resource,
+                        ProtectedTopics.guarding(metadata.image(), resource, ConfigAuthorization.checkingDeadLetterTopic(call, resource,
                                     new ConfigAlteration(resource.type(), ops, metadata.settings()))), validateOnly);
             case BROKER_LOGGER -> {
                 LoggerLevels.checkNode(resource.name(), metadata.self().idString());

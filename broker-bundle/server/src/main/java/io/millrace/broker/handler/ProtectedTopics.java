@@ -1,8 +1,12 @@
 package io.millrace.broker.handler;
 
 import io.millrace.api.broker.PlatformTopics;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MirrorMarks;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -39,8 +43,28 @@ final class ProtectedTopics {
         }
     }
 
+    /** Wraps a client's change so that it fails if a protected topic may not have it. */
+    static UnaryOperator<Map<String, String>> guarding(
+            ClusterImage image, ConfigResource resource, UnaryOperator<Map<String, String>> change) {
+        if (resource.type() != ConfigResource.Type.TOPIC || !MirrorMarks.isReadOnly(image, resource.name())) {
+            return keepingCompaction(resource, change);
+        }
+        return before -> {
+            Map<String, String> after = change.apply(before);
+            for (String name : Stream.concat(before.keySet().stream(), after.keySet().stream())
+                    .toList()) {
+                if (!MirrorMarks.isLocalSetting(name) && !Objects.equals(before.get(name), after.get(name))) {
+                    throw new PolicyViolationException(name + " of the mirror topic " + resource.name()
+                            + " follows its source; change it there, or with 'millrace mirror update NAME --set topic."
+                            + name + "=VALUE'");
+                }
+            }
+            return after;
+        };
+    }
+
     /** Wraps a change so that it fails if it would let retention delete an internal topic's records. */
-    static UnaryOperator<Map<String, String>> keepingCompaction(
+    private static UnaryOperator<Map<String, String>> keepingCompaction(
             ConfigResource resource, UnaryOperator<Map<String, String>> change) {
         if (resource.type() != ConfigResource.Type.TOPIC || !isInternal(resource.name())) {
             return change;

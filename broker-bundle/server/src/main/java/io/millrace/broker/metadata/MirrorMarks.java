@@ -38,6 +38,14 @@ public final class MirrorMarks {
         }
     }
 
+    /** Whether each cluster decides a topic setting for its own nodes and storage, so that it is not mirrored. */
+    public static boolean isLocalSetting(String name) {
+        return name.startsWith("remote.")
+                || name.startsWith("local.retention.")
+                || name.endsWith(".throttled.replicas")
+                || name.equals("preallocate");
+    }
+
     /** Returns the records that remove the values of a topic and its partitions. */
     public static List<MetadataRecord> unmark(ClusterImage image, String topic) {
         List<MetadataRecord> records = new ArrayList<>();

@@ -232,7 +232,7 @@ final class KafkaTarget {
         return readProperties(file);
     }
 
-    private static Map<String, String> readProperties(Path config) throws IOException {
+    static Map<String, String> readProperties(Path config) throws IOException {
         try {
             return TextFile.read(config).properties();
         } catch (NoSuchFileException _) {

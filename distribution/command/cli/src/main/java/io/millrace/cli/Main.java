@@ -11,7 +11,7 @@ import picocli.CommandLine.HelpCommand;
 @Command(name = "millrace", sortOptions = false, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
         description = "Event streaming in one process: broker, connectors and stream jobs.",
         subcommands = {Start.class, Stop.class, Status.class, Topics.class, Produce.class, Consume.class, Sql.class, Groups.class, Schemas.class, Connectors.class, Jobs.class, Plugins.class, Users.class,
-            Acls.class, Secure.class, ClusterCommand.class, Backup.class, Restore.class, Capture.class, Copy.class, Demo.class, Completion.class, Version.class, AotTrainingRun.class, HelpCommand.class})
+            Acls.class, Secure.class, ClusterCommand.class, Backup.class, Restore.class, Capture.class, Copy.class, Mirror.class, Demo.class, Completion.class, Version.class, AotTrainingRun.class, HelpCommand.class})
 public final class Main implements Runnable {
 
     private static final int WRONG_USAGE = 2;

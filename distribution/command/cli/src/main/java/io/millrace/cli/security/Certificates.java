@@ -220,7 +220,7 @@ public record Certificates(Path directory) {
                 target.certificate(), pem("CERTIFICATE", node.getCertificate().getEncoded()) + signer);
     }
 
-    private static String pem(String type, byte[] content) {
+    static String pem(String type, byte[] content) {
         return "-----BEGIN " + type + "-----\n"
                 + Base64.getMimeEncoder(PEM_LINE, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type
                 + "-----\n";
