@@ -82,6 +82,11 @@ final class StoreRoot {
     /** Excludes other threads and processes that change the key. */
     ProcessLock lock(String key) throws IOException {
         Path file = own.resolve(Math.floorMod(key.hashCode(), LOCKS) + ".lock");
+        try {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } catch (FileAlreadyExistsException _) {
+            // Lock files stay.
+        }
         long deadline = System.nanoTime() + LOCK_TIMEOUT.toNanos();
         while (true) {
             Optional<ProcessLock> lock = ProcessLock.take(file);
