@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,10 @@ public final class BackupRun {
     private List<ObjectStore.Entry> abandoned = List.of();
 
     private final List<Upload> uploads = new ArrayList<>();
+    /** The times of the newest generation in the catalogs that this run has read. */
+    private final Set<Instant> seen = new HashSet<>();
+
+    private String clusterId;
     private SnapshotCopy copy;
     private boolean sweeps;
 
@@ -76,7 +81,11 @@ public final class BackupRun {
             try {
                 // Before the snapshot, so that a generation is never older than the one that it follows.
                 Optional<Head> head = repository.head();
+                if (head.isPresent() && hasNewerSnapshot(head.orElseThrow().catalog())) {
+                    return adopt(head.orElseThrow());
+                }
                 Snapshot snapshot = source.snapshot();
+                clusterId = snapshot.clusterId();
                 try {
                     Instant now = options.clock().instant().truncatedTo(ChronoUnit.MILLIS);
                     if (copy == null) {
@@ -100,6 +109,30 @@ public final class BackupRun {
                 }
             }
         }
+    }
+
+    /**
+     * A frequent schedule can overtake a slower run every time. But the second generation that appears during this run
+     * has a snapshot that began after the first was committed, and so has everything that this run must copy.
+     */
+    private boolean hasNewerSnapshot(Catalog catalog) {
+        if (catalog.generations().isEmpty()) {
+            return false;
+        }
+        Generation newest = catalog.generations().getLast();
+        seen.add(newest.confirmed());
+        return seen.size() > 2 && newest.clusterId().equals(clusterId);
+    }
+
+    /** This run's markers stay, so that the next run sweeps. */
+    private Result adopt(Head head) throws IOException {
+        Catalog catalog = head.catalog();
+        if (!keep(catalog).equals(catalog.keep())) {
+            catalog = new Upload(repository, head)
+                    .commit(catalog.next(keep(catalog)))
+                    .catalog();
+        }
+        return new Result(catalog, catalog.generations().getLast(), copiedBytes.sum(), Optional.empty());
     }
 
     private void release(Snapshot snapshot) {
@@ -127,7 +160,7 @@ public final class BackupRun {
         if (options.isScheduled() && !own.isEmpty() && own.getLast().manifest().equals(generation.manifest())) {
             Generation last = own.getLast();
             if (!sweeps && keep.equals(previous.keep()) && isRecent(last, keep, now)) {
-                return new Result(previous, last, 0, Optional.empty());
+                return new Result(previous, last.with(now, last.manifest()), 0, Optional.empty());
             }
             generations.remove(last);
             generation = last.with(time, last.manifest());
@@ -244,13 +277,7 @@ public final class BackupRun {
         Upload fence = new Upload(repository, head);
         uploads.add(fence);
         Catalog catalog = head.catalog();
-        Head fenced = fence.commit(new Catalog(
-                catalog.id(),
-                catalog.sequence() + 1,
-                catalog.keep(),
-                catalog.swept(),
-                catalog.clusters(),
-                upgraded(fence)));
+        Head fenced = fence.commit(catalog.next(catalog.keep()).with(upgraded(fence)));
         sweeps = true;
         try {
             sweeper.sweep();
@@ -272,13 +299,15 @@ public final class BackupRun {
 
     private Optional<String> cleanUp(Snapshot snapshot, Catalog before, Catalog after) {
         try {
+            // One marker is enough, also if the sweep fails in every run.
+            for (ObjectStore.Entry marker : abandoned) {
+                uploads.getLast().mark();
+                repository.store().delete(marker.key());
+            }
             if (sweeps) {
                 sweeper.sweep();
             } else {
                 sweeper.expire(before, after);
-            }
-            for (ObjectStore.Entry marker : abandoned) {
-                repository.store().delete(marker.key());
             }
             for (Upload upload : uploads) {
                 upload.unmark();

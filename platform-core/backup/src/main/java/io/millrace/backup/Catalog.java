@@ -68,6 +68,10 @@ public record Catalog(
                 && of(other).getLast().confirmed().isAfter(clusters.get(one));
     }
 
+    Catalog next(Duration newKeep) {
+        return new Catalog(id, sequence + 1, newKeep, swept, clusters, generations);
+    }
+
     Catalog with(List<Generation> others) {
         return new Catalog(id, sequence, keep, swept, clusters, others);
     }

@@ -68,6 +68,11 @@ public final class Repository {
                         + (head.isEmpty() ? "manifest" : "generation") + "; run 'millrace backup' again"));
     }
 
+    /** Like {@link #catalog}, but empty if there is none yet. */
+    public Optional<Catalog> find() throws IOException {
+        return head().map(Head::catalog);
+    }
+
     public Manifest manifest(Generation generation) throws IOException {
         return contents(generation).manifest();
     }

@@ -16,7 +16,8 @@ public final class DirectoryLock {
     /** Creates the directory if it is missing. */
     public static Closeable acquire(Path directory) throws IOException {
         Path file = directory.resolve(Repository.LOCK_FILE);
-        if (!Directories.isEmpty(directory) && !Files.exists(file) && !Files.exists(directory.resolve(".millrace"))) {
+        // A schedule creates no lock file.
+        if (!Directories.isEmpty(directory) && !Files.exists(file) && !isObjectStore(directory)) {
             throw new IOException(directory + " is not empty and does not contain a backup; choose another directory");
         }
         PrivateFiles.createDirectory(directory);
@@ -26,5 +27,12 @@ public final class DirectoryLock {
             throw new IOException("another backup is writing to " + directory + "; wait until it has ended");
         }
         return channel;
+    }
+
+    /** Beside the lock file, the directories of format 1 would count as a backup's. */
+    private static boolean isObjectStore(Path directory) {
+        return Files.exists(directory.resolve(".millrace"))
+                && Files.notExists(directory.resolve("logs"))
+                && Files.notExists(directory.resolve("files"));
     }
 }
