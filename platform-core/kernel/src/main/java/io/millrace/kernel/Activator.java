@@ -13,7 +13,10 @@ import io.millrace.kernel.access.RestAuthorizer;
 import io.millrace.kernel.access.SessionResource;
 import io.millrace.kernel.access.UsersResource;
 import io.millrace.kernel.archive.Limits;
+import io.millrace.kernel.backup.BackupMonitor;
 import io.millrace.kernel.backup.BackupResource;
+import io.millrace.kernel.backup.BackupSchedule;
+import io.millrace.kernel.backup.BackupSettings;
 import io.millrace.kernel.backup.NodeBackups;
 import io.millrace.kernel.http.AnonymousAccessCheck;
 import io.millrace.kernel.http.HttpListener;
@@ -85,6 +88,9 @@ public final class Activator implements BundleActivator {
     private ExecutorService restorer;
     private Dictionary<String, Object> address;
     private volatile Membership membership;
+    /** Both null unless this node has a backup schedule. */
+    private BackupSchedule schedule;
+    private BackupMonitor backupMonitor;
 
     @Override
     public void start(BundleContext context) throws IOException {
@@ -94,6 +100,8 @@ public final class Activator implements BundleActivator {
         // The broker has started before: it decides whether anybody has to log in.
         ServiceReference<Access> rules = context.getServiceReference(Access.class);
         Access access = rules == null ? null : context.getService(rules);
+        BackupSettings backup = config.get(BackupSettings.URL).isEmpty() && config.family(BackupSettings.PREFIX).isEmpty() ? null
+                : BackupSettings.of(config, access != null).orElse(null);
         worker = access == null ? WorkerRest.of(context, config) : null;
         Door door = worker == null ? door(config, access) : worker.door();
         boolean isAuthenticated = door.entrance().isSecured() || worker != null && worker.authenticates();
@@ -122,6 +130,11 @@ public final class Activator implements BundleActivator {
                 config.data().resolve("dumps"), limits.packedBytes()), address);
         NodeBackups backups = new NodeBackups(context, http.neighbours(), plugins, config.data());
         context.registerService(HttpResource.class, new BackupResource(backups, http.neighbours()), address);
+        if (backup != null) {
+            backupMonitor = new BackupMonitor(http.neighbours()).register(context);
+            schedule = new BackupSchedule(backup, backups, http.neighbours(), backupMonitor, http::isComplete);
+            schedule.start();
+        }
         context.registerService(HttpResource.class, new SessionResource(door.entrance()), address);
         context.registerService(HealthCheck.class, open, address);
         if (access != null) {
@@ -171,6 +184,9 @@ public final class Activator implements BundleActivator {
 
     @Override
     public void stop(BundleContext context) throws InterruptedException {
+        if (schedule != null) {
+            schedule.close();
+        }
         if (membership != null) {
             membership.close();
         }
@@ -210,7 +226,7 @@ public final class Activator implements BundleActivator {
         ServiceReference<Cluster> reference = membership == null ? context.getServiceReference(Cluster.class) : null;
         Cluster cluster = reference == null ? null : context.getService(reference);
         if (cluster != null) {
-            membership = new Membership(context, cluster, http, plugins, status, address);
+            membership = new Membership(context, cluster, http, plugins, status, backupMonitor, address);
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.Cluster.Subscription;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.plugin.PluginException;
+import io.millrace.kernel.backup.BackupMonitor;
 import io.millrace.kernel.http.HttpListener;
 import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.plugin.LivePlugins;
@@ -38,6 +39,9 @@ final class Membership implements AutoCloseable {
     private final Semaphore changes = new Semaphore(0);
     private final Subscription subscription;
     private Thread thread;
+    /** Null while no node has a backup schedule. */
+    private BackupMonitor backups;
+
     private volatile SharedPlugins sharedPlugins;
 
     /** @param properties the properties of the OSGi services that this class registers */
@@ -47,11 +51,13 @@ final class Membership implements AutoCloseable {
             HttpListener http,
             LivePlugins plugins,
             StatusResource status,
+            BackupMonitor backups,
             Dictionary<String, ?> properties) {
         this.context = context;
         this.http = http;
         this.plugins = plugins;
         this.status = status;
+        this.backups = backups;
         this.properties = properties;
         this.peers = http.neighbours();
         this.subscription = cluster.onChange(() -> onClusterChange(cluster));
@@ -113,6 +119,12 @@ final class Membership implements AutoCloseable {
             nodes.recordOfflineNodes();
             if (!Arrays.equals(address, cluster.values(PeerNodes.ADDRESSES).get(id))) {
                 cluster.put(PeerNodes.ADDRESSES, id, address);
+            }
+            if (backups == null && !cluster.values(BackupMonitor.VALUES).isEmpty()) {
+                backups = new BackupMonitor(peers).register(context);
+            }
+            if (backups != null) {
+                backups.publishSettings();
             }
             return true;
         } catch (RuntimeException e) {

@@ -69,6 +69,7 @@ class DecidingTest {
         "io.millrace.jdbc.source.CommitDelay",
         "io.millrace.jdbc.source.Progress",
         "io.millrace.kernel.archive.Budget",
+        "io.millrace.kernel.backup.ScheduleState",
         "io.millrace.kernel.archive.EntryName",
         "io.millrace.kernel.jmx.Rate",
         "io.millrace.kernel.plugin.RollingUpdate",

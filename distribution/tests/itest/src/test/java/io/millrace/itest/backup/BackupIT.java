@@ -2,12 +2,14 @@ package io.millrace.itest.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.objects.ObjectStore;
 import io.millrace.itest.programs.WordCount;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.DiaryConnectors;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.S3Server;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.itest.support.TopicTail;
 import io.millrace.testing.Suite;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,16 +55,34 @@ class BackupIT {
 
     private final List<Millrace> nodes = new ArrayList<>();
 
+    private S3Server s3;
+
     @AfterEach
     void stop() {
         nodes.forEach(Millrace::close);
+        if (s3 != null) {
+            s3.close();
+        }
     }
 
     @Test
     @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
     void aRestoredNodeHasTheRecordsOffsetsAndSettingsOfTheBackup() throws Exception {
-        Millrace original = start("original");
+        s3 = S3Server.minio(directory);
+        String url = S3Server.url("backups");
+        String key =
+                Files.writeString(directory.resolve("key"), "correct horse\n").toString();
+        List<String> settings = new ArrayList<>(
+                List.of("backup.url=" + url, "backup.interval.ms=1000", "backup.keep=30d", "backup.key.file=" + key));
+        settings.add("backup.s3.endpoint=http://127.0.0.1:" + s3.port());
+        settings.add("backup.s3.region=us-east-1");
+        settings.add("backup.s3.path.style=true");
+        settings.add("backup.s3.access.key=" + S3Server.ACCESS_KEY);
+        settings.add("backup.s3.secret.key=" + S3Server.SECRET_KEY);
+        String[] schedule =
+                settings.stream().flatMap(each -> Stream.of("--set", each)).toArray(String[]::new);
+        Millrace original = start("original", schedule);
         TopicPartition steps = new TopicPartition(BackupLedger.FIRST_STEPS, 0);
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, steps.topic());
         ClientQuotaEntity client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "slow"));
@@ -87,10 +108,18 @@ class BackupIT {
                     .all()
                     .get();
         }
-        backUp("original");
-        succeed("restore", path("backup"), "--data", path("restored"));
+        awaitBackup(original);
+        String beforeAccident = Instant.now().toString();
+        try (Admin admin = admin(original)) {
+            admin.deleteTopics(List.of(BATCHED.topic())).all().get();
+        }
+        assertThat(succeed("backup", url, "--key-file", key, "--data", path("original")))
+                .contains("kept for 30d");
+        original.kill();
+        assertThat(succeed("restore", url, "--key-file", key, "--at", beforeAccident, "--data", path("restored")))
+                .containsPattern("Restored cluster \\S+ as of 2");
 
-        Millrace restored = start("restored");
+        Millrace restored = start("restored", schedule);
         assertThat(TopicTail.committed(restored.bootstrap(), BATCHED.topic()))
                 .as("a log that starts inside a batch")
                 .containsExactly("2", "3", "4");
@@ -126,14 +155,50 @@ class BackupIT {
                             .get())
                     .isEqualTo(Map.of(client, Map.of("producer_byte_rate", 1024.0)));
         }
+        awaitBackup(restored);
+        try (ObjectStore store = s3.open("backups")) {
+            assertThat(store.get("manifest").orElseThrow().bytes()).asString().contains("AES-256-GCM");
+        }
+        assertThat(succeed("backup", "--list", url, "--key-file", key).lines().skip(1))
+                .map(line -> line.split(" +", -1)[2])
+                .as("the clusters of the generations")
+                .satisfies(clusters -> assertThat(clusters.getFirst()).isNotEqualTo(clusters.getLast()));
+    }
+
+    /** Waits for a scheduled run that began after this call. */
+    private void awaitBackup(Millrace node) {
+        long start = System.nanoTime();
+        await("a scheduled backup", () -> {
+            // A generation's time is taken when its snapshot is complete, which takes less than two seconds.
+            double elapsedSeconds = (System.nanoTime() - start) / 1e9 - 2;
+            return node.meter("millrace_backup_generations") > 0
+                    && node.meter("millrace_backup_age_seconds") < elapsedSeconds;
+        });
+    }
+
+    /** Returns the name of the one of the nodes b and c that runs the schedule. */
+    private static String runner(Millrace node) throws Exception {
+        return node.get("/status")
+                        .path("nodes")
+                        .path(2)
+                        .path("duties")
+                        .toString()
+                        .contains("backup")
+                ? "c"
+                : "b";
     }
 
     @Test
     @Tag(Suite.FAULTS)
     void aBackupOfThreeNodesUnderLoadIsOneInstantAndItsPipelinesResumeExactlyOnce() throws Exception {
         Millrace first = start("a");
-        start("b", "--join", first.bootstrap());
-        start("c", "--join", first.bootstrap());
+        String url = "backup.url=" + path("backup");
+        for (String name : List.of("b", "c")) {
+            start(name, "--join", first.bootstrap(), "--set", url, "--set", "backup.interval.ms=2000");
+        }
+        await(
+                "the node without a schedule to report that",
+                () -> first.get("/status").toString().contains("on node 2 and unset on node 1"));
         DiaryConnectors connectors = new DiaryConnectors(directory);
         connectors.install(directory.resolve("a"), "diary");
         Path job = PluginFile.of(WordCount.class).writeTo(directory.resolve("words-1.0.0.jar"));
@@ -153,10 +218,14 @@ class BackupIT {
             ledger.startWriting();
             await("the job to count", () -> !counts.last().isEmpty() && ledger.written() > 10);
             backUp("b");
-            await("all replicas to be in sync", () -> nodes.get(2).answers("/health/safe-to-stop"));
-            nodes.get(2).kill();
+            await(
+                    "all replicas to be in sync",
+                    () -> nodes.stream().allMatch(node -> node.answers("/health/safe-to-stop")));
+            String runner = runner(first);
+            nodes.get(runner.equals("b") ? 1 : 2).kill();
             acknowledged = ledger.written();
-            backUp("b");
+            awaitBackup(first);
+            backUp("a");
         }
         stop();
         succeed("restore", path("backup"), "--data", path("restored"));
@@ -189,7 +258,11 @@ class BackupIT {
     @Test
     @Tag(Suite.FAULTS)
     void aBackupOfASecuredNodeIsPrivateAndItsRestoreStaysSecured() throws Exception {
-        try (SecuredNode node = SecuredNode.start(directory.resolve("secured"), Map.of())) {
+        try (SecuredNode node =
+                SecuredNode.start(directory.resolve("secured"), Map.of(), "--set", "backup.url=" + path("backup"))) {
+            node.await(
+                    "a scheduled backup",
+                    () -> node.succeed("GET", "/status", "").contains("1 kept"));
             node.addUser("ann", "");
             succeed("backup", path("backup"), "--data", node.file("data").toString());
         }
@@ -221,6 +294,26 @@ class BackupIT {
         }
     }
 
+    @Test
+    @Tag(Suite.FAULTS)
+    void aScheduleThatCannotWorkIsRejectedByName() throws Exception {
+        String url = "--set backup.url=" + path("backup");
+        Map<String, String> errors = Map.of(
+                url + " --kafka 127.0.0.1:" + Millrace.freePort(),
+                "backup.url is not supported with --kafka",
+                url + " --set backup.key.file=missing",
+                "backup.key.file: cannot read the key file",
+                "--set backup.keep=30d",
+                "backup.keep has no effect without backup.url");
+        for (Map.Entry<String, String> error : errors.entrySet()) {
+            Path data = Files.createTempDirectory(directory, "data");
+            try (Millrace node = Millrace.fork(data, ("start " + error.getKey()).split(" "))) {
+                assertThat(node.exitCode(TIMEOUT)).isNotZero();
+                assertThat(node.output()).contains(error.getValue());
+            }
+        }
+    }
+
     private Millrace start(String name, String... options) {
         nodes.add(Millrace.start(directory.resolve(name), options));
         return nodes.getLast();
@@ -238,8 +331,8 @@ class BackupIT {
         System.out.print(succeed("backup", path("backup"), "--data", path(node)));
     }
 
-    private static String succeed(String... command) throws Exception {
-        Result result = Millrace.command(TIMEOUT, command);
+    private String succeed(String... command) throws Exception {
+        Result result = Millrace.commandWith(s3 == null ? Map.of() : S3Server.environment(s3.port()), TIMEOUT, command);
         assertThat(result.exitCode()).as(result.output()).isZero();
         return result.output();
     }
