@@ -54,6 +54,7 @@ public final class BrokerActivator implements BundleActivator {
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         tiers = context.registerService(TieredPartitions.class, server.tieredPartitions(), null);
+        context.registerService(MeterSource.class, server.mirrorMeters(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
         readiness = context.registerService(Readiness.class, server.readiness(), null);
         clusterResource = context.registerService(HttpResource.class, server.clusterResource(), null);

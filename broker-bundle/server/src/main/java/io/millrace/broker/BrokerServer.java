@@ -111,6 +111,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     private final Security security;
     private final Quotas quotas;
     private final Tiering tiering;
+    private final Mirroring mirroring;
     private final Deque<AutoCloseable> parts;
 
     private BrokerServer(ClusterMetadata metadata, LogStore store, List<Listener> listeners, Handlers handlers, Coordinators coordinators, Cluster cluster,
@@ -131,6 +132,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         this.quotas = quotas;
         this.tiering = tiering;
         this.parts = parts;
+        this.mirroring = opened(parts, new Mirroring(metadata, () -> clientSettings("Platform:mirror")));
     }
 
     /**
@@ -416,6 +418,14 @@ public final class BrokerServer implements Broker, AutoCloseable {
         return localLogs;
     }
 
+    ClusterMetadata metadata() {
+        return metadata;
+    }
+
+    MeterSource mirrorMeters() {
+        return mirroring;
+    }
+
     public MeterSource meters() {
         return meters;
     }
@@ -428,7 +438,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new ReplicationHealth(metadata), new Imports(metadata), cleaning, tiering, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), new Imports(metadata), cleaning, tiering, mirroring, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */

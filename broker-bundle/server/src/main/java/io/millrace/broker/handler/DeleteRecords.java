@@ -2,6 +2,7 @@ package io.millrace.broker.handler;
 
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.MirrorMarks;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -97,6 +98,7 @@ final class DeleteRecords implements Handler {
             if (Topic.isInternal(partition.topic())) {
                 throw new InvalidTopicException("topic " + partition.topic() + " is internal: DeleteRecords is not allowed");
             }
+            MirrorMarks.checkWritable(metadata.image(), partition.topic());
             if (!log.config().deleted()) {
                 throw new PolicyViolationException(partition + " has cleanup.policy=compact: only compaction removes its records");
             }

@@ -10,6 +10,7 @@ import io.millrace.broker.log.SchemaIdCheck;
 import io.millrace.broker.log.Verification;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.LedPartition;
+import io.millrace.broker.metadata.MirrorMarks;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.metadata.TopicImport;
 import io.millrace.broker.metrics.Traffic;
@@ -220,6 +221,8 @@ final class Produce implements Handler {
         }
         try {
             part.bytes = part.records.sizeInBytes();
+            // Again, because the request may have waited for its transaction's coordinator.
+            MirrorMarks.checkWritable(metadata.image(), part.partition.topic());
             part.appended = SchemaIdCheck.isEnabled(part.led.log().config()) ? checkSchemaIdsAndAppend(part, acks) : appendToLog(part, acks);
         } catch (RefusedRecordsException refused) {
             part.fail(call, refused.error());
@@ -327,6 +330,7 @@ final class Produce implements Handler {
             if (Topic.isInternal(topic)) {
                 throw new InvalidTopicException("topic " + topic + " is internal: only the broker writes to it");
             }
+            MirrorMarks.checkWritable(metadata.image(), topic);
             partition = new TopicPartition(topic, index);
             led = metadata.led(partition);
             TopicImport.checkWritable(metadata.image(), topic);

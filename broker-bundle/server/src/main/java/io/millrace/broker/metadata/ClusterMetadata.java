@@ -338,6 +338,11 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     }
 
     @Override
+    public boolean isMirror(String topic) {
+        return MirrorMarks.isReadOnly(image(), topic);
+    }
+
+    @Override
     public Optional<Uuid> topicId(String topic) {
         return image().topic(topic).map(TopicImage::id);
     }

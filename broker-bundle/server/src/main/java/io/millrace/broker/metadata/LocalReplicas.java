@@ -127,6 +127,11 @@ final class LocalReplicas {
                 assigned.stream().filter(hosted::containsKey).toList()) {
             PartitionLog log = hosted.get(partition);
             log.reconfigure(config);
+            LogTruncation.of(image, partition).filter(due -> due.isDue(log)).ifPresent(due -> {
+                endLeadership(partition);
+                roles.stopReplica(partition);
+                log.truncateTo(due.offset());
+            });
             if (image.partition(topic, partition.partition()).leader() == self) {
                 becomeLeader(log, topic, image);
             } else {
@@ -154,6 +159,7 @@ final class LocalReplicas {
         if (image.nodes().isEmpty()) {
             // A log copied from elsewhere may have a higher leader epoch than the standalone node's topic.
             epoch = before != null ? before.leaderEpoch() : Math.max(epoch, log.leaderEpoch() + 1);
+            epoch = Math.max(epoch, LogTruncation.minLeaderEpoch(image, log.topicPartition()));
         }
         boolean isNew = before == null || before.leaderEpoch() != epoch;
         if (isNew) {

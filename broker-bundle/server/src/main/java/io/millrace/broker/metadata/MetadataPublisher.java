@@ -1,6 +1,7 @@
 package io.millrace.broker.metadata;
 
 import io.millrace.broker.config.NodeSettings;
+import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.LogStore;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -104,7 +105,7 @@ final class MetadataPublisher implements Images.Listener {
             replicas.setRoles(roles);
             store.settleDoubles(name -> image.topic(name).map(TopicImage::id));
             replicas.removeStrays(image, deleted);
-            image.topics().forEach(topic -> replicas.reopen(topic, image, defaults.resolve(topic.config())));
+            image.topics().forEach(topic -> replicas.reopen(topic, image, logConfig(topic, image)));
         });
     }
 
@@ -130,7 +131,7 @@ final class MetadataPublisher implements Images.Listener {
                 failures.run(() -> configure(after));
             }
             boolean everything = records == null || !after.nodes().hasNodesOf(before.nodes());
-            Collection<Uuid> touched = everything ? ids(before, after) : topics(records);
+            Collection<Uuid> touched = everything ? ids(before, after) : topics(after, records);
             for (Uuid id : touched) {
                 Optional<TopicImage> topic = after.topic(id);
                 failures.run(() -> topic.ifPresentOrElse(
@@ -182,7 +183,11 @@ final class MetadataPublisher implements Images.Listener {
     }
 
     private void updateReplicas(TopicImage topic, ClusterImage image) {
-        replicas.update(topic, image, defaults.resolve(topic.config()));
+        replicas.update(topic, image, logConfig(topic, image));
+    }
+
+    private LogConfig logConfig(TopicImage topic, ClusterImage image) {
+        return MirrorMarks.logConfig(image, topic, defaults.resolve(topic.config()));
     }
 
     private void delete(TopicImage topic) {
@@ -207,7 +212,7 @@ final class MetadataPublisher implements Images.Listener {
         return ids;
     }
 
-    private static Collection<Uuid> topics(List<MetadataRecord> records) {
+    private static Collection<Uuid> topics(ClusterImage image, List<MetadataRecord> records) {
         Set<Uuid> ids = new LinkedHashSet<>();
         for (MetadataRecord record : records) {
             switch (record) {
@@ -216,6 +221,8 @@ final class MetadataPublisher implements Images.Listener {
                 case MetadataRecord.PartitionsAdded added -> ids.add(added.id());
                 case MetadataRecord.TopicConfigured configured -> ids.add(configured.id());
                 case MetadataRecord.PartitionSet set -> ids.add(set.topic());
+                case MetadataRecord.ValueSet value ->
+                    MirrorMarks.affectedTopic(image, value).ifPresent(topic -> ids.add(topic.id()));
                 default -> {}
             }
         }

@@ -1,7 +1,11 @@
 package io.millrace.broker.metadata;
 
+import io.millrace.broker.log.LogConfig;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
@@ -46,10 +50,37 @@ public final class MirrorMarks {
                 || name.equals("preallocate");
     }
 
+    /** A mirror topic follows its source's start offset. Its own retention would delete other records, or all in an outage. */
+    static LogConfig logConfig(ClusterImage image, TopicImage topic, LogConfig config) {
+        if (!isReadOnly(image, topic.name())) {
+            return config;
+        }
+        Map<String, String> values = new HashMap<>(config.values());
+        for (String retention : List.of("retention.ms", "retention.bytes")) {
+            values.replace("local." + retention, "-2", values.put(retention, "-1"));
+        }
+        return new LogConfig(config.overrides(), Map.copyOf(values));
+    }
+
+    /** Returns the topic whose logs have to follow the value. */
+    static Optional<TopicImage> affectedTopic(ClusterImage image, MetadataRecord.ValueSet value) {
+        return value.kind().equals(READ_ONLY) || value.kind().equals(LogTruncation.KIND)
+                ? image.topic(value.name().split("/", -1)[0])
+                : Optional.empty();
+    }
+
     /** Returns the records that remove the values of a topic and its partitions. */
     public static List<MetadataRecord> unmark(ClusterImage image, String topic) {
+        return remove(image, topic, READ_ONLY, PROMOTED, PARTITION);
+    }
+
+    static List<MetadataRecord> onDeletion(ClusterImage image, String topic) {
+        return remove(image, topic, READ_ONLY, PROMOTED, PARTITION, LogTruncation.KIND);
+    }
+
+    private static List<MetadataRecord> remove(ClusterImage image, String topic, String... kinds) {
         List<MetadataRecord> records = new ArrayList<>();
-        for (String kind : List.of(READ_ONLY, PROMOTED, PARTITION)) {
+        for (String kind : kinds) {
             image.values().of(kind).keySet().stream()
                     .filter(name -> name.equals(topic) || name.startsWith(topic + "/"))
                     .forEach(name -> records.add(new MetadataRecord.ValueSet(kind, name, null)));

@@ -30,6 +30,11 @@ public interface Partitions {
     /** Which node leads the partition, or {@link PartitionState#NO_LEADER}; empty if there is no such partition. */
     OptionalInt leaderNode(TopicPartition partition);
 
+    /** Whether the topic is a read-only mirror. */
+    default boolean isMirror(String topic) {
+        return false;
+    }
+
     /** Empty if there is no such topic. */
     Optional<Uuid> topicId(String topic);
 

@@ -164,7 +164,7 @@ public final class TopicChanges {
             List<MetadataRecord> records = new ArrayList<>(PinnedPartitions.unpin(image, id));
             records.addAll(TopicImport.end(image, topic.name()));
             records.add(new MetadataRecord.TopicDeleted(id));
-            records.addAll(MirrorMarks.unmark(image, topic.name()));
+            records.addAll(MirrorMarks.onDeletion(image, topic.name()));
             writer.commit(image, records);
             LOG.info("topic {} deleted, id {}", topic.name(), id);
             return null;

@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * What the metadata holds for a partition of a mirror topic. It changes rarely: progress is in the log alone.
  *
+ * @param begin the source's start offset when the copy began; records before it are not missing
  * @param unchecked whether compaction at the source may have removed deletions before they were copied, so that the
  *     logs have to be compared
  * @param stop present in the state {@code STOPPED}, and after a failover from it
@@ -19,11 +20,16 @@ import org.apache.kafka.common.TopicPartition;
  * @param setAside what the last realignment gave up
  */
 public record MirrorPartition(
-        State state, boolean unchecked, Optional<Stop> stop, Optional<Point> point, Optional<SetAside> setAside) {
+        State state,
+        long begin,
+        boolean unchecked,
+        Optional<Stop> stop,
+        Optional<Point> point,
+        Optional<SetAside> setAside) {
 
     /** The state of a partition without a record. */
     public static final MirrorPartition NEW =
-            new MirrorPartition(State.NEW, false, Optional.empty(), Optional.empty(), Optional.empty());
+            new MirrorPartition(State.NEW, 0, false, Optional.empty(), Optional.empty(), Optional.empty());
 
     public enum State {
         /** The log is empty, and will begin at the source's start offset. */
@@ -82,6 +88,7 @@ public record MirrorPartition(
         Fields fields = Fields.decode(name, value);
         return new MirrorPartition(
                 State.valueOf(fields.text("state")),
+                fields.number("begin"),
                 fields.flag("unchecked"),
                 fields.object("stop")
                         .map(stop -> new Stop(
@@ -102,7 +109,8 @@ public record MirrorPartition(
     }
 
     MetadataRecord record(TopicPartition partition) {
-        Map<String, Object> fields = new HashMap<>(Map.of("state", state.name(), "unchecked", unchecked));
+        Map<String, Object> fields =
+                new HashMap<>(Map.of("state", state.name(), "begin", begin, "unchecked", unchecked));
         stop.ifPresent(
                 it -> fields.put("stop", Map.of("reason", it.reason.name(), "offset", it.offset, "detail", it.detail)));
         point.ifPresent(it -> fields.put("point", encode(it)));
@@ -119,18 +127,28 @@ public record MirrorPartition(
     }
 
     MirrorPartition in(State next) {
-        return new MirrorPartition(next, unchecked, Optional.empty(), Optional.empty(), setAside);
+        return new MirrorPartition(next, begin, unchecked, Optional.empty(), Optional.empty(), setAside);
+    }
+
+    MirrorPartition beginningAt(long offset) {
+        return new MirrorPartition(State.COPYING, offset, false, Optional.empty(), Optional.empty(), setAside);
+    }
+
+    /** Returns the state after the log was truncated to the offset. */
+    MirrorPartition truncatedTo(long offset, Optional<SetAside> givenUp) {
+        State next = offset == 0 ? State.NEW : State.COPYING;
+        return new MirrorPartition(next, 0, false, Optional.empty(), Optional.empty(), givenUp);
     }
 
     MirrorPartition withUnchecked(boolean next) {
-        return new MirrorPartition(state, next, stop, point, setAside);
+        return new MirrorPartition(state, begin, next, stop, point, setAside);
     }
 
     MirrorPartition stopped(Stop why) {
-        return new MirrorPartition(State.STOPPED, unchecked, Optional.of(why), Optional.empty(), setAside);
+        return new MirrorPartition(State.STOPPED, begin, unchecked, Optional.of(why), Optional.empty(), setAside);
     }
 
     MirrorPartition at(State next, Point reached) {
-        return new MirrorPartition(next, unchecked, stop, Optional.of(reached), setAside);
+        return new MirrorPartition(next, begin, unchecked, stop, Optional.of(reached), setAside);
     }
 }

@@ -89,6 +89,16 @@ final class TieredLog extends ForwardingLog {
     }
 
     @Override
+    public long truncationPoint(long offset) {
+        if (!tier.isEnabled() || offset >= manifest().endOffset()) {
+            return offset;
+        }
+        Manifest manifest = manifest();
+        long base = manifest.segmentAt(offset).map(RemoteSegment::baseOffset).orElse(0L);
+        return base <= manifest.startOffset() ? 0 : base;
+    }
+
+    @Override
     public Appended append(
             MemoryRecords records, Origin origin, int leaderEpoch, boolean durable, Verification verification) {
         requireEnd();

@@ -80,6 +80,8 @@ final class Markers {
                 LedPartition led = partitions.leader(partition).orElse(null);
                 if (led == null) {
                     result = partitions.leaderNode(partition).isPresent() ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+                } else if (partitions.isMirror(partition.topic())) {
+                    LOG.debug("{}: dropping the marker of producer {}, because only the mirror's source ends transactions here", partition, producerId);
                 } else if (groups.contains(partition)) {
                     Shard<?> shard = groups.of(partition.partition());
                     shard.end(producerId, producerEpoch, commit, coordinatorEpoch, origin);

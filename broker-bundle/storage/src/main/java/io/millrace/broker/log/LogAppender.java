@@ -41,6 +41,12 @@ final class LogAppender {
      * @see PartitionLog#append
      */
     Appended append(MemoryRecords given, Origin origin, int leaderEpoch, Verification verification, LogLimits limits, long now, boolean waits) {
+        if (origin == Origin.MIRROR) {
+            long end = offsets.end();
+            given.batches().forEach(batch -> batch.setPartitionLeaderEpoch(leaderEpoch));
+            follow(given, limits, now, waits);
+            return new Appended(end, offsets.end() - 1, RecordBatch.NO_TIMESTAMP, offsets.start(), false);
+        }
         availability.check();
         if (!origin.isCoordinator()) {
             place.dir().space().check();

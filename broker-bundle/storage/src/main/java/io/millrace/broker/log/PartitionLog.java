@@ -172,6 +172,11 @@ public interface PartitionLog {
         return OptionalLong.empty();
     }
 
+    /** The nearest offset, not above this one, to which {@link #local} can be truncated without leaving a hole after the remote records. */
+    default long truncationPoint(long offset) {
+        return offset;
+    }
+
     /** Offset of the next record. */
     long endOffset();
 
@@ -255,6 +260,8 @@ public interface PartitionLog {
 
     /** Where a batch comes from, which decides how far it is trusted. */
     enum Origin {
+        /** A mirror's source: whole batches keep everything but their leader epoch, as if from a leader. */
+        MIRROR,
         /** A client: control batches and producer epochs of others are refused. */
         CLIENT,
         /** A copy of another log: the batches keep their offsets, gaps, timestamps and codec, and have no producer. */

@@ -1,0 +1,270 @@
+package io.millrace.broker.mirror;
+
+import io.millrace.broker.log.PartitionProducers.ActiveProducer;
+import io.millrace.broker.mirror.MirrorPartition.Reason;
+import io.millrace.broker.mirror.MirrorPartition.Stop;
+import io.millrace.broker.mirror.RecordCursor.Entry;
+import io.millrace.broker.mirror.RecordCursor.Log;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Compares the target's log with the source's, record by record. Of an uncompacted topic it reads only the end, back to
+ * a long run of equal records. A compacted topic is read whole: either side may lack a record, but only if a later one
+ * supersedes it. Has no threads, clocks or I/O of its own.
+ */
+final class LogComparison {
+
+    private static final long NONE = Long.MAX_VALUE;
+    private static final int KEY_OVERHEAD_BYTES = 160;
+
+    /**
+     * @param runBytes so many equal bytes in a row show that all before them is equal too
+     * @param keyBytes the memory for keys; more of them take more passes
+     */
+    record Limits(long runBytes, long keyBytes) {
+        static final Limits DEFAULT = new Limits(1 << 20, 32 << 20);
+    }
+
+    /**
+     * @param truncateTo the log equals the source's up to here; 0 if nothing of it can be kept
+     * @param lostFrom the first offset that may hold a record which the source lacks
+     */
+    record Alignment(long truncateTo, long lostFrom) {}
+
+    private final Log target;
+    private final Log source;
+    private final boolean compacted;
+    private final Limits limits;
+    private final long end;
+    private final Map<Long, Long> openSince = new HashMap<>();
+    private final long sourceEnd;
+    private final long floor;
+
+    /** @param open the target's open transactions, read after {@code end} */
+    LogComparison(Log target, long end, List<ActiveProducer> open, Log source, boolean compacted, Limits limits) {
+        this.target = target;
+        this.source = source;
+        this.compacted = compacted;
+        this.limits = limits;
+        this.end = end;
+        open.forEach(producer -> openSince.put(producer.producerId(), producer.currentTransactionStart()));
+        this.sourceEnd = source.endOffset();
+        this.floor = Math.max(target.startOffset(), source.startOffset());
+    }
+
+    /** Returns why the target cannot continue as a copy of the source. */
+    Optional<Stop> check() {
+        Scan scan = compare();
+        if (!scan.differs && Math.min(scan.targetOnly, scan.sourceOnly) != NONE) {
+            // A cleaner that passes between two reads can leave the same picture.
+            scan = compare();
+        }
+        long first = Math.min(scan.differs ? scan.agreed : NONE, Math.min(scan.otherOutcome, scan.sourceOnly));
+        if (first != NONE) {
+            return Optional.of(new Stop(Reason.DIVERGED, end, "the source has other records from offset " + first));
+        }
+        return scan.targetOnly == NONE
+                ? Optional.empty()
+                : Optional.of(new Stop(
+                        Reason.MISSED_DELETIONS,
+                        end,
+                        "the source no longer has a key of the batch at offset " + scan.targetOnly
+                                + "; it has probably removed the tombstone before that was copied"));
+    }
+
+    /** Open transactions are always copied again, because the source may have removed their markers. */
+    Alignment align() {
+        Scan scan = compare();
+        long lostFrom = LongStream.concat(
+                        LongStream.of(scan.agreed, scan.otherOutcome, scan.targetOnly),
+                        openSince.values().stream().mapToLong(Long::longValue))
+                .min()
+                .orElseThrow();
+        long truncateTo = Math.min(lostFrom, scan.sourceOnly);
+        long start = target.startOffset();
+        return new Alignment(
+                truncateTo <= floor ? 0 : truncateTo, scan.agreedBytes == 0 ? start : Math.max(lostFrom, floor));
+    }
+
+    /** Passes on the target's records that a consumer could read, and that it cannot read at the source. */
+    long forEachLost(Alignment alignment, Consumer<Record> lost) {
+        RecordCursor ours = new RecordCursor(target, alignment.lostFrom);
+        RecordCursor theirs = new RecordCursor(source, Math.max(alignment.lostFrom, floor));
+        long count = 0;
+        for (Entry own = ours.peek(end); own != null; ours.advance(), own = ours.peek(end)) {
+            while (theirs.peek(own.offset()) != null) {
+                theirs.advance();
+            }
+            Entry other = theirs.peek(own.offset() + 1);
+            if (own.isVisible() && (other == null || !other.isVisible() || !other.matches(own))) {
+                lost.accept(own.record());
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private Scan compare() {
+        if (compacted) {
+            return compareKeys();
+        }
+        Scan scan;
+        long distance = 16;
+        do {
+            scan = new Scan(Math.max(floor, Math.min(end, sourceEnd) - distance), 0, 1);
+            distance = Math.min(distance, Long.MAX_VALUE / 8) * 4;
+        } while (scan.from > floor && scan.agreedBytes < limits.runBytes);
+        // A transaction that spans the point of divergence may have ended differently on the two sides.
+        long first = Math.min(firstAborted(target, scan.agreed), firstAborted(source, scan.agreed));
+        return first < scan.from ? new Scan(Math.max(floor, first), 0, 1) : scan;
+    }
+
+    private static long firstAborted(Log log, long offset) {
+        return offset >= log.endOffset()
+                ? NONE
+                : log.read(offset).aborted().stream()
+                        .mapToLong(AbortedTransaction::firstOffset)
+                        .min()
+                        .orElse(NONE);
+    }
+
+    private Scan compareKeys() {
+        for (int passes = 1; ; passes *= 2) {
+            Scan all = new Scan(floor, 0, passes);
+            for (int pass = 1; pass < passes && !all.overflowed; pass++) {
+                Scan next = new Scan(floor, pass, passes);
+                all.overflowed = next.overflowed;
+                all.targetOnly = Math.min(all.targetOnly, next.targetOnly);
+                all.sourceOnly = Math.min(all.sourceOnly, next.sourceOnly);
+            }
+            if (!all.overflowed) {
+                return all;
+            }
+        }
+    }
+
+    /** One pass over both logs, up to their first difference. Its offsets are batch boundaries. */
+    private final class Scan {
+        private final long from;
+        private final int pass;
+        private final int passes;
+        /** Keys whose latest record only one side has, each with the batch of its first such record. */
+        private final Map<ByteBuffer, Long> targetKeys = new HashMap<>();
+
+        private final Map<ByteBuffer, Long> sourceKeys = new HashMap<>();
+        private long keyBytes;
+        private boolean overflowed;
+        private boolean differs;
+        private long agreed;
+        private long agreedBytes;
+        /** The first batch that is aborted on one side only. */
+        private long otherOutcome = NONE;
+
+        private long targetOnly;
+        private long sourceOnly;
+
+        Scan(long from, int pass, int passes) {
+            this.from = from;
+            this.pass = pass;
+            this.passes = passes;
+            this.agreed = from;
+            RecordCursor ours = new RecordCursor(target, from);
+            RecordCursor theirs = new RecordCursor(source, from);
+            while (!differs && !overflowed && (ours.peek(end) != null || theirs.peek(end) != null)) {
+                step(ours, theirs);
+            }
+            differs |= sourceEnd < end;
+            supersedeFrom(source, differs ? agreed : end);
+            if (!differs) {
+                supersedeFrom(target, end);
+            }
+            targetOnly = targetKeys.values().stream().min(Long::compare).orElse(NONE);
+            sourceOnly = sourceKeys.values().stream().min(Long::compare).orElse(NONE);
+            targetKeys.clear();
+            sourceKeys.clear();
+        }
+
+        private void step(RecordCursor ours, RecordCursor theirs) {
+            Entry own = ours.peek(end);
+            Entry other = theirs.peek(end);
+            if (own != null && other != null && own.matches(other)) {
+                onBoth(own, other);
+                ours.advance();
+                theirs.advance();
+            } else if (compacted && other != null && (own == null || other.offset() < own.offset())) {
+                onOneSide(other, sourceKeys);
+                theirs.advance();
+            } else if (compacted && own.offset() < (other == null ? sourceEnd : other.offset())) {
+                if (!isOpen(own)) {
+                    onOneSide(own, targetKeys);
+                }
+                ours.advance();
+            } else {
+                differs = true;
+                agreed = own == null ? agreed : Math.min(agreed, own.batch().baseOffset());
+            }
+        }
+
+        private boolean isOpen(Entry own) {
+            return own.offset() >= openSince.getOrDefault(own.batch().producerId(), NONE);
+        }
+
+        private void onBoth(Entry own, Entry other) {
+            agreed = own.batch().nextOffset();
+            agreedBytes += own.record().sizeInBytes();
+            if (own.aborted() != other.aborted() && other.stable() && !isOpen(own)) {
+                otherOutcome = Math.min(otherOutcome, own.batch().baseOffset());
+            } else if (!own.aborted()) {
+                supersede(other);
+            }
+        }
+
+        private void onOneSide(Entry entry, Map<ByteBuffer, Long> keys) {
+            ByteBuffer key = entry.record().key();
+            if (!entry.isVisible() || key == null || Math.floorMod(key.hashCode(), passes) != pass) {
+                return;
+            }
+            if (!entry.record().hasValue()) {
+                forget(key, keys);
+            } else if (!keys.containsKey(key)) {
+                keys.put(ByteBuffer.wrap(Utils.toArray(key)), entry.batch().baseOffset());
+                keyBytes += key.remaining() + KEY_OVERHEAD_BYTES;
+                // Keys with the same hash code cannot be split up.
+                overflowed = keyBytes > limits.keyBytes && passes < 1 << 12;
+            }
+        }
+
+        /** What follows the compared range will be copied, or already is. */
+        private void supersedeFrom(Log log, long offset) {
+            if (overflowed || keyBytes == 0) {
+                return;
+            }
+            RecordCursor later = new RecordCursor(log, offset);
+            for (long limit = log.endOffset(); keyBytes > 0 && later.peek(limit) != null; later.advance()) {
+                supersede(later.peek(limit));
+            }
+        }
+
+        private void supersede(Entry entry) {
+            if (keyBytes > 0 && entry.isVisible() && entry.record().hasKey()) {
+                forget(entry.record().key(), targetKeys);
+                forget(entry.record().key(), sourceKeys);
+            }
+        }
+
+        private void forget(ByteBuffer key, Map<ByteBuffer, Long> keys) {
+            if (keys.remove(key) != null) {
+                keyBytes -= key.remaining() + KEY_OVERHEAD_BYTES;
+            }
+        }
+    }
+}
