@@ -160,7 +160,8 @@ class TieredStorageTest {
 
         Files.move(away, store());
         awaitLocalStart(4);
-        assertReads(0, 5);
+        assertThat(deleteBefore(1, 20_000)).isEqualTo(1);
+        assertReads(1, 5);
         await(() -> broker.health().findings().isEmpty());
     }
 

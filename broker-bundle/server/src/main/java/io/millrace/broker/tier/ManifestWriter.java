@@ -93,12 +93,9 @@ final class ManifestWriter {
                 .subList(agreed.segments().size(), found.segments().size());
         if (!dropped.isEmpty()) {
             LOG.warn(
-                    "{}: the leader's log lacks the remote records from offset {} to {}, so they leave the partition;"
-                            + " their objects stay for 7 days, and are listed in {}",
+                    "{} {}",
                     log.topicPartition(),
-                    dropped.getFirst().baseOffset(),
-                    found.endOffset() - 1,
-                    sweeper.keepTruncated(store, found, dropped, host.now()));
+                    sweeper.keepTruncated(store, found, dropped, host.now()).describe());
         }
         if (object.isPresent() || state.generation() > 0) {
             sweeper.suspectOrphans(host.now(), deleteDelayMs);

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeTiers implements TieredStorage, Uploader.Host, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeTiers.class);
-    private static final long TICK_MS = 100;
+    private static final long TICK_MS = 250;
     private static final long DEFAULT_RETENTION_CHECK_MS = 300_000;
     private static final int CONTROL_THREADS = 16;
     private static final int DEFAULT_COPIER_THREADS = 10;
@@ -119,13 +119,13 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
             ticker.scheduleWithFixedDelay(
                     () -> guarded(() -> access.probeIfDue(control.getActiveCount() + copiers.getActiveCount() > 0)),
                     0,
-                    2 * TICK_MS,
+                    TICK_MS,
                     TimeUnit.MILLISECONDS);
         }
     }
 
     private void tick() {
-        if (ticks++ % 10 == 0 && access.isConfigured() && now() >= deletionRetry.retryAt()) {
+        if (ticks++ % 4 == 0 && access.isConfigured() && now() >= deletionRetry.retryAt()) {
             List<Uuid> deleted = deletedTopicsOfThisNode();
             if (deleted.isEmpty()) {
                 deletionRetry.succeeded();

@@ -21,11 +21,6 @@ public record PartitionKeys(String clusterId, Uuid topicId, int partition) {
         return topicPrefix(clusterId, topicId) + partition + MANIFEST;
     }
 
-    /** The prefix of the lists of segments that were cut off. */
-    String truncated() {
-        return prefix() + "truncated/";
-    }
-
     List<String> objects(List<RemoteSegment> segments, List<Manifest.Page> pages) {
         return Stream.concat(
                         segments.stream().flatMap(segment -> Stream.of(log(segment), index(segment))),

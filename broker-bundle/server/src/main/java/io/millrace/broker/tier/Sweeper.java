@@ -24,9 +24,8 @@ final class Sweeper {
 
     /** A request that has timed out, or one of a former leader, is assumed to take effect within this time. */
     static final long LATE_WRITE_MS = TimeUnit.HOURS.toMillis(1);
-    /** How long segments stay that were cut off after an unclean election. They may be the only copy. */
-    static final long TRUNCATED_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
+    private static final long RECHECK_TRUNCATED_MS = TimeUnit.MINUTES.toMillis(1);
     private static final int MAX_DELETES_PER_STEP = 100;
 
     private record Garbage(String key, long dueAt) {}
@@ -38,6 +37,8 @@ final class Sweeper {
     private long recheckPinsAt = NEVER;
     private long listAt = NEVER;
     private long listAgainAt;
+    private volatile TruncatedSegments truncated;
+    private long recheckTruncatedAt;
 
     Sweeper(PartitionKeys keys) {
         this.keys = keys;
@@ -50,33 +51,34 @@ final class Sweeper {
     }
 
     long dueAt() {
-        return Math.min(Math.min(listAt, recheckPinsAt), garbage.isEmpty() ? NEVER : garbage.getFirst().dueAt);
+        long readAt = Math.min(listAt, truncated == null ? NEVER : recheckTruncatedAt);
+        return Math.min(Math.min(readAt, recheckPinsAt), garbage.isEmpty() ? NEVER : garbage.getFirst().dueAt);
     }
 
     void add(List<String> unnamed, long dueAt) {
         unnamed.forEach(key -> garbage.add(new Garbage(key, dueAt)));
     }
 
-    /** Keeps segments for {@link #TRUNCATED_RETENTION_MS}. Call before they are dropped from the manifest. */
-    String keepTruncated(ObjectStore store, Manifest from, List<RemoteSegment> dropped, long now) throws IOException {
-        String key = keys.truncated() + now + "-" + from.sequence();
-        long start = Math.max(from.startOffset(), dropped.getFirst().baseOffset());
-        store.put(
-                key,
-                new Manifest(
-                                from.sequence(),
-                                from.leaderEpoch(),
-                                from.generation(),
-                                start,
-                                dropped,
-                                from.epochs(),
-                                List.of())
-                        .encode());
-        return key;
+    /** Call before the segments are dropped from the manifest. */
+    TruncatedSegments keepTruncated(ObjectStore store, Manifest from, List<RemoteSegment> dropped, long now)
+            throws IOException {
+        if (truncated == null || !truncated.isCutFrom(from)) {
+            truncated = TruncatedSegments.write(store, keys, from, dropped, now);
+        }
+        return truncated;
+    }
+
+    /** Returns a cut that the operator has not dismissed. May be called by any thread. */
+    Optional<TruncatedSegments> truncated() {
+        return Optional.ofNullable(truncated);
     }
 
     /** Lists the partition if that is due. @param uploading the name of a segment that is not recorded yet, or null */
     List<String> findOrphans(ObjectStore store, Manifest manifest, String uploading, long now) throws IOException {
+        if (truncated != null && now >= recheckTruncatedAt) {
+            listAt = store.get(truncated.key()).isEmpty() ? now : listAt;
+            recheckTruncatedAt = now + RECHECK_TRUNCATED_MS;
+        }
         if (now < listAt) {
             return List.of();
         }
@@ -84,34 +86,25 @@ final class Sweeper {
         known.addAll(pinned);
         garbage.forEach(one -> known.add(one.key));
         long next = now < listAgainAt ? listAgainAt : NEVER;
+        TruncatedSegments cut = null;
         List<String> candidates = new ArrayList<>();
         for (ObjectStore.Entry entry : store.list(keys.prefix())) {
             String key = entry.key();
-            long expiry = truncatedExpiry(key);
+            long expiry = TruncatedSegments.expiry(key);
             if (now < expiry) {
                 next = Math.min(next, expiry);
-                Optional<ObjectStore.Versioned> kept = store.get(key);
-                if (kept.isPresent()) {
-                    known.addAll(keys.objects(
-                            Manifest.decode(key, kept.get().bytes()).segments(), List.of()));
+                Optional<TruncatedSegments> kept = TruncatedSegments.load(store, key);
+                if (kept.isPresent() && known.addAll(keys.objects(kept.get().segments(), List.of()))) {
+                    cut = kept.get();
                 }
             } else if (expiry >= 0 || RemoteSegment.NAME.matcher(key).find()) {
                 candidates.add(key);
             }
         }
         listAt = next;
+        truncated = cut;
         candidates.removeIf(key -> known.contains(key) || (uploading != null && key.contains(uploading)));
         return candidates;
-    }
-
-    /** Returns -1 for an object of another kind. */
-    private long truncatedExpiry(String key) {
-        String name = key.startsWith(keys.truncated())
-                ? key.substring(keys.truncated().length())
-                : "";
-        return name.matches("\\d{1,18}-\\d+")
-                ? Long.parseLong(name.substring(0, name.indexOf('-'))) + TRUNCATED_RETENTION_MS
-                : -1;
     }
 
     /** Deletes some of what is due, and sets aside what is pinned. */

@@ -60,6 +60,7 @@ final class TierFindings {
         SortedMap<String, String> failing = new TreeMap<>();
         SortedMap<String, String> behind = new TreeMap<>();
         SortedMap<String, String> gaps = new TreeMap<>();
+        SortedMap<String, String> truncated = new TreeMap<>();
         for (Uploader uploader : uploaders) {
             String name = uploader.log().topicPartition().toString();
             Optional<String> problem = uploader.problem();
@@ -73,6 +74,7 @@ final class TierFindings {
                         "has closed segments that have waited for their upload for over 10 minutes; check the"
                                 + " bandwidth to the store, and for an open transaction");
             }
+            uploader.truncated().ifPresent(cut -> truncated.put(name, cut.describe()));
             uploader.gap()
                     .ifPresent(gap -> gaps.put(
                             name,
@@ -83,6 +85,7 @@ final class TierFindings {
         addFirst("manifests", State.FAILED, unloaded);
         addFirst("uploads", State.DEGRADED, failing);
         addFirst("backlog", State.DEGRADED, behind);
+        addFirst("truncations", State.DEGRADED, truncated);
         addFirst("gaps", State.FAILED, gaps);
     }
 

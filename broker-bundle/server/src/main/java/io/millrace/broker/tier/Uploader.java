@@ -374,6 +374,10 @@ public final class Uploader implements TieredPartition {
         return waiting != null && now - waiting.since > BEHIND_MS;
     }
 
+    Optional<TruncatedSegments> truncated() {
+        return sweeper.truncated();
+    }
+
     Optional<TierPolicy.Gap> gap() {
         long localStart = log.startOffset();
         return manifest()

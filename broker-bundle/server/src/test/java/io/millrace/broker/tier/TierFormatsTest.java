@@ -34,6 +34,7 @@ class TierFormatsTest {
         """;
     private static final String PIN = """
         millrace-pin version=1
+        backup location=s3%3A%2F%2Fbucket sequence=6
         range topic=AAAAAAAAAAEAAAAAAAAAAQ partition=2 start=19 end=40
         """;
 
@@ -52,7 +53,7 @@ class TierFormatsTest {
                 List.of(new RemoteIndex.Aborted(8, 5, 31)),
                 List.of(new EpochStart(2, 0)),
                 ByteBuffer.wrap(new byte[] {1, 2}));
-        Pin pin = new Pin(List.of(new Pin.Range(new Uuid(1, 1), 2, 19, 40)));
+        Pin pin = new Pin("s3://bucket", 6, List.of(new Pin.Range(new Uuid(1, 1), 2, 19, 40)));
 
         assertThat(Manifest.decode("key", sealed(MANIFEST))).isEqualTo(manifest);
         assertThat(RemoteIndex.decode("key", sealed(INDEX))).isEqualTo(index);

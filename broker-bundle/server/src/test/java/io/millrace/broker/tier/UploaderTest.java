@@ -218,8 +218,25 @@ class UploaderTest implements Uploader.Host {
 
         assertThat(stored().segments()).extracting(RemoteSegment::bytes).containsExactly(78L, 78L, 88L, 88L, 88L);
         assertThat(objects()).containsAll(ofFormerLeader);
+        assertThat(uploader.truncated().orElseThrow().describe()).startsWith("lost the offsets 2 to 3");
         run(uploader, 30 * HOUR_MS);
         assertThat(objects()).containsExactlyInAnyOrderElementsOf(named());
+        assertThat(uploader.truncated()).isEmpty();
+    }
+
+    @Test
+    void laterLeadersReportACutUntilItsListIsDeleted() throws IOException {
+        settle(lead(append(log(), 1, 4, 10), 1));
+        PartitionLog unclean = append(log(), 1, 2, 10);
+        settle(lead(unclean, 2));
+        Uploader next = lead(unclean, 3);
+        run(next, 2 * HOUR_MS);
+
+        bucket.delete(next.truncated().orElseThrow().key());
+        run(next, 3 * DELETE_DELAY_MS);
+
+        assertThat(next.truncated()).isEmpty();
+        assertThat(objects()).hasSize(4).containsExactlyInAnyOrderElementsOf(named());
     }
 
     @Test

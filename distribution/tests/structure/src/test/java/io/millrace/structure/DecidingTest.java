@@ -62,6 +62,7 @@ class DecidingTest {
         "io.millrace.broker.quota.TokenBucket",
         "io.millrace.broker.quota.QuotaAlteration",
         "io.millrace.broker.delegation.DelegationTokens",
+        "io.millrace.broker.metadata.TieredTopics",
         "io.millrace.broker.wire.RequestGuard",
         "io.millrace.connect.catalog.VersionRequirement",
         "io.millrace.connect.herder.Restarts",

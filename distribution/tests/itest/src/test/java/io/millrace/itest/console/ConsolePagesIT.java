@@ -68,7 +68,7 @@ class ConsolePagesIT {
                 Map<String, Object> client = ClientSettings.of(node.bootstrap());
                 new ConsoleTour(browser, proxy.url(), client, directory, "open").run();
 
-                browser.value("location.hash = '#/topics/orders/settings?find=remote.storage.enable'");
+                browser.value("location.hash = '#/topics/orders/settings?find=preallocate'");
                 browser.awaitTexts(".setting > small, .setting button", "read-only");
 
                 commitOffset(client);
