@@ -106,7 +106,7 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
                 .toList());
     }
 
-    private Path data(int node) {
+    Path data(int node) {
         return directory.resolve("node-" + node);
     }
 
@@ -193,11 +193,7 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
     /** The first node moves its logs to the other directory. */
     void moveLogs() throws Exception {
         try (Admin admin = WorkloadClients.admin(bootstrap())) {
-            int id = admin.describeCluster().nodes().get().stream()
-                    .filter(node -> node.port() == ports.getFirst())
-                    .findFirst()
-                    .orElseThrow()
-                    .id();
+            int id = id(admin, 0);
             Map<TopicPartitionReplica, String> targets = new HashMap<>();
             for (TopicPartition partition : partitions(admin)) {
                 int target = Files.exists(logDirectory(0, 0).resolve(partition.toString())) ? 1 : 0;
@@ -238,6 +234,14 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
             TopicCheck.eventually(() -> assertThat(states(admin))
                     .allSatisfy(state -> assertThat(state.isr()).hasSize(nodes.length)));
         }
+    }
+
+    int id(Admin admin, int node) throws Exception {
+        return admin.describeCluster().nodes().get().stream()
+                .filter(described -> described.port() == ports.get(node))
+                .findFirst()
+                .orElseThrow()
+                .id();
     }
 
     private static List<Integer> ids(Admin admin) throws Exception {
