@@ -65,7 +65,14 @@ final class RealReplica {
     }
 
     boolean serves() {
-        return replicas.leader(id).isPresent() && process.hasLease();
+        return replicas.leader(id).isPresent() && process.hasLease() && !awaitsRestart();
+    }
+
+    /** A leader without records goes on after the remote ones, so it first needs the manifest. */
+    private boolean awaitsRestart() {
+        return storage.tiers != null
+                && log.endOffset() == 0
+                && storage.tiers.uploader(id.index()).orElseThrow().manifest().isEmpty();
     }
 
     boolean hasMinIsr() {

@@ -83,8 +83,10 @@ final class SimulatedTier {
         // An unclean leader has the only copy, so a disk fault would leave the partition offline.
         if (random.nextBoolean() && !cluster.hasDiskFaults()) {
             for (int elections = 1 + random.nextInt(3); elections > 0; elections--) {
-                cluster.scheduler.schedule(random.nextInt(10_000), this::electUncleanly);
+                cluster.scheduler.schedule(
+                        random.nextInt(10_000), () -> electUncleanly(random.nextInt(cluster.partitions())));
             }
+            electAgainIfOffline();
         }
     }
 
@@ -96,11 +98,10 @@ final class SimulatedTier {
     }
 
     /** Waits for a replica that is out of sync. The former leader goes on until it learns of the election. */
-    private void electUncleanly() {
-        int partition = random.nextInt(cluster.partitions());
+    private void electUncleanly(int partition) {
         if (laggards(cluster.quorum.latest(), partition).isEmpty()) {
             if (!cluster.isQuiet()) {
-                cluster.scheduler.schedule(200, this::electUncleanly);
+                cluster.scheduler.schedule(200, () -> electUncleanly(partition));
             }
             return;
         }
@@ -114,6 +115,17 @@ final class SimulatedTier {
                     return new MetadataRecord.PartitionSet(topic.id(), partition, next);
                 })
                 .toList());
+    }
+
+    /** An unclean leader that crashes may leave no replica that the controller trusts. */
+    private void electAgainIfOffline() {
+        for (int partition = 0; partition < cluster.partitions(); partition++) {
+            PartitionState state = cluster.state(partition);
+            if (state.presumedComplete().isEmpty() && logs.history(partition).uncleanElections() > 0) {
+                electUncleanly(partition);
+            }
+        }
+        cluster.scheduler.schedule(1_000, this::electAgainIfOffline);
     }
 
     private static List<Integer> laggards(ClusterImage image, int partition) {
