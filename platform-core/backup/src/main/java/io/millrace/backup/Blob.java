@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -15,11 +16,11 @@ public record Blob(String key, long bytes, String sha256) {
         Keys.check(key);
     }
 
-    static Blob of(Line line) {
-        return new Blob(line.text("key"), line.number("bytes"), line.text("sha256"));
+    static Blob of(FieldLine line) {
+        return new Blob(line.text("key"), line.getLong("bytes"), line.text("sha256"));
     }
 
-    Line addTo(Line line) {
+    FieldLine addTo(FieldLine line) {
         return line.with("key", key).with("bytes", bytes).with("sha256", sha256);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,35 +77,35 @@ public record Catalog(
         return new Catalog(id, sequence, keep, swept, clusters, others);
     }
 
-    List<Line> lines() {
-        List<Line> lines = new ArrayList<>();
-        lines.add(new Line("repository")
+    List<FieldLine> lines() {
+        List<FieldLine> lines = new ArrayList<>();
+        lines.add(new FieldLine("repository")
                 .with("id", id)
                 .with("sequence", sequence)
                 .with("keep_ms", keep.toMillis())
                 .with("swept", swept.toEpochMilli()));
         clusters.forEach((cluster, since) ->
-                lines.add(new Line("cluster").with("id", cluster).with("since", since.toEpochMilli())));
+                lines.add(new FieldLine("cluster").with("id", cluster).with("since", since.toEpochMilli())));
         generations.forEach(generation -> lines.add(generation.line()));
         return lines;
     }
 
-    static Catalog of(List<Line> lines) {
+    static Catalog of(List<FieldLine> lines) {
         Map<String, Instant> clusters = new TreeMap<>();
         List<Generation> generations = new ArrayList<>();
-        for (Line line : lines.subList(1, lines.size())) {
+        for (FieldLine line : lines.subList(1, lines.size())) {
             switch (line.kind()) {
-                case "cluster" -> clusters.put(line.text("id"), line.time("since"));
+                case "cluster" -> clusters.put(line.text("id"), Instant.ofEpochMilli(line.getLong("since")));
                 case "generation" -> generations.add(Generation.of(line));
-                default -> throw line.unknown();
+                default -> throw Lines.unknown(line.kind());
             }
         }
-        Line first = lines.getFirst();
+        FieldLine first = lines.getFirst();
         return new Catalog(
                 first.text("id"),
-                first.number("sequence"),
-                Duration.ofMillis(first.number("keep_ms")),
-                first.time("swept"),
+                first.getLong("sequence"),
+                Duration.ofMillis(first.getLong("keep_ms")),
+                Instant.ofEpochMilli(first.getLong("swept")),
                 clusters,
                 generations);
     }

@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,8 +42,9 @@ final class CatalogFile {
             encryption = passphrase.map(Encryption::create);
         }
         Optional<Encryption> cipher = encryption;
-        String header = FORMAT + "2\n" + cipher.map(Encryption::parameters).orElseGet(() -> new Line(PLAIN)) + "\n";
-        byte[] entries = Line.compress(catalog.lines());
+        String header =
+                FORMAT + "2\n" + cipher.map(Encryption::parameters).orElseGet(() -> new FieldLine(PLAIN)) + "\n";
+        byte[] entries = Lines.compress(catalog.lines());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(header.getBytes(StandardCharsets.US_ASCII));
         out.write(cipher.map(key -> key.encrypt(Keys.CATALOG, entries)).orElse(entries));
@@ -63,12 +65,12 @@ final class CatalogFile {
         }
         try {
             if (lines[0].equals(FORMAT + 1)) {
-                unlock(new Line(PLAIN));
+                unlock(new FieldLine(PLAIN));
                 FirstFormat parsed = FirstFormat.parse(content);
                 firstFormat = parsed.manifest();
                 return parsed.catalog();
             }
-            unlock(Line.parse(lines[1]));
+            unlock(FieldLine.parse(lines[1]));
             byte[] entries = Arrays.copyOfRange(content, lines[0].length() + lines[1].length() + 2, content.length);
             if (encryption.isPresent()) {
                 entries = encryption
@@ -76,13 +78,13 @@ final class CatalogFile {
                         .decrypt(Keys.CATALOG, entries)
                         .orElseThrow(() -> new IOException(name + " has been tampered with; use another backup"));
             }
-            return Catalog.of(Line.decompress(entries));
+            return Catalog.of(Lines.decompress(entries));
         } catch (RuntimeException e) {
             throw new IOException(name + " is not a valid manifest: " + e.getMessage(), e);
         }
     }
 
-    private void unlock(Line parameters) throws IOException {
+    private void unlock(FieldLine parameters) throws IOException {
         boolean isPlain = parameters.kind().equals(PLAIN);
         if (isPlain != passphrase.isEmpty()) {
             throw new IOException("the backup in " + location

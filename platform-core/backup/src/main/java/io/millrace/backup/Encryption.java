@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -32,14 +33,14 @@ final class Encryption {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final SecretKeySpec master;
-    private final Line parameters;
+    private final FieldLine parameters;
 
     private Encryption(String passphrase, byte[] salt, int iterations) {
         try {
             PBEKeySpec spec = new PBEKeySpec(passphrase.toCharArray(), salt, iterations, 256);
             master = new SecretKeySpec(
                     SecretKeyFactory.getInstance(KDF).generateSecret(spec).getEncoded(), HMAC);
-            parameters = new Line("encryption")
+            parameters = new FieldLine("encryption")
                     .with("cipher", CIPHER)
                     .with("kdf", KDF)
                     .with("iterations", iterations)
@@ -55,8 +56,8 @@ final class Encryption {
     }
 
     /** Returns nothing if the passphrase is wrong. */
-    static Optional<Encryption> open(String passphrase, Line parameters) {
-        int iterations = parameters.integer("iterations");
+    static Optional<Encryption> open(String passphrase, FieldLine parameters) {
+        int iterations = parameters.getInt("iterations");
         if (!parameters.text("cipher").equals(CIPHER)
                 || !parameters.text("kdf").equals(KDF)
                 || iterations > MAX_ITERATIONS) {
@@ -67,7 +68,7 @@ final class Encryption {
     }
 
     /** What a reader needs besides the passphrase. Not secret. */
-    Line parameters() {
+    FieldLine parameters() {
         return parameters;
     }
 

@@ -44,7 +44,7 @@ record FirstFormat(Catalog catalog, Manifest manifest) {
                                     Long.parseLong(fields[3]),
                                     Long.parseLong(fields[4]),
                                     Integer.parseInt(fields[5])));
-                default -> throw new Line(fields[0]).unknown();
+                default -> throw Lines.unknown(fields[0]);
             }
         }
         String[] cluster = lines.get(1).split(" ", -1);

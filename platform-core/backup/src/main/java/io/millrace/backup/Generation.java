@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.time.Instant;
 
 /**
@@ -10,18 +11,18 @@ import java.time.Instant;
  */
 public record Generation(String clusterId, Instant time, Instant confirmed, int partitions, long bytes, Blob manifest) {
 
-    static Generation of(Line line) {
+    static Generation of(FieldLine line) {
         return new Generation(
                 line.text("cluster"),
-                line.time("time"),
-                line.time("confirmed"),
-                line.integer("partitions"),
-                line.number("total_bytes"),
+                Instant.ofEpochMilli(line.getLong("time")),
+                Instant.ofEpochMilli(line.getLong("confirmed")),
+                line.getInt("partitions"),
+                line.getLong("total_bytes"),
                 Blob.of(line));
     }
 
-    Line line() {
-        return manifest.addTo(new Line("generation")
+    FieldLine line() {
+        return manifest.addTo(new FieldLine("generation")
                 .with("cluster", clusterId)
                 .with("time", time.toEpochMilli())
                 .with("confirmed", confirmed.toEpochMilli())

@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,18 +87,18 @@ public record Manifest(boolean secured, Blob metadata, List<File> files, List<Lo
                 .flatMap(blobs -> blobs);
     }
 
-    List<Line> lines() {
-        List<Line> lines = new ArrayList<>();
-        lines.add(metadata.addTo(new Line("metadata").with("secured", secured)));
+    List<FieldLine> lines() {
+        List<FieldLine> lines = new ArrayList<>();
+        lines.add(metadata.addTo(new FieldLine("metadata").with("secured", secured)));
         for (File file : files) {
-            lines.add(new Line("file")
+            lines.add(new FieldLine("file")
                     .with("path", file.path)
                     .with("bytes", file.size)
                     .with("sha256", file.sha256));
-            file.parts.forEach(part -> lines.add(part.addTo(new Line("part"))));
+            file.parts.forEach(part -> lines.add(part.addTo(new FieldLine("part"))));
         }
         for (Log log : logs) {
-            lines.add(new Line("log")
+            lines.add(new FieldLine("log")
                     .with("topic", log.topic)
                     .with("topic_id", log.topicId)
                     .with("partition", log.partition)
@@ -105,11 +106,11 @@ public record Manifest(boolean secured, Blob metadata, List<File> files, List<Lo
                     .with("start", log.startOffset)
                     .with("end", log.endOffset)
                     .with("last_crc", log.lastCrc));
-            log.remote.ifPresent(remote -> lines.add(remote.segments.addTo(new Line("remote")
+            log.remote.ifPresent(remote -> lines.add(remote.segments.addTo(new FieldLine("remote")
                     .with("url", remote.url)
                     .with("start", remote.startOffset)
                     .with("end", remote.endOffset))));
-            log.chunks.forEach(chunk -> lines.add(new Line("chunk")
+            log.chunks.forEach(chunk -> lines.add(new FieldLine("chunk")
                     .with("key", chunk.key)
                     .with("base", chunk.baseOffset)
                     .with("next", chunk.nextOffset)
@@ -119,43 +120,43 @@ public record Manifest(boolean secured, Blob metadata, List<File> files, List<Lo
         return lines;
     }
 
-    static Manifest of(List<Line> lines) {
+    static Manifest of(List<FieldLine> lines) {
         List<File> files = new ArrayList<>();
         List<Log> logs = new ArrayList<>();
-        for (Line line : lines.subList(1, lines.size())) {
+        for (FieldLine line : lines.subList(1, lines.size())) {
             switch (line.kind()) {
                 case "file" ->
                     files.add(
-                            new File(line.text("path"), line.number("bytes"), line.text("sha256"), new ArrayList<>()));
+                            new File(line.text("path"), line.getLong("bytes"), line.text("sha256"), new ArrayList<>()));
                 case "part" -> files.getLast().parts.add(Blob.of(line));
                 case "log" ->
                     logs.add(new Log(
                             line.text("topic"),
                             line.text("topic_id"),
-                            line.integer("partition"),
-                            line.integer("leader_epoch"),
-                            line.number("start"),
-                            line.number("end"),
-                            line.integer("last_crc"),
+                            line.getInt("partition"),
+                            line.getInt("leader_epoch"),
+                            line.getLong("start"),
+                            line.getLong("end"),
+                            line.getInt("last_crc"),
                             new ArrayList<>(),
                             Optional.empty()));
                 case "remote" ->
                     logs.add(logs.removeLast()
                             .with(Optional.of(new Remote(
-                                    line.text("url"), line.number("start"), line.number("end"), Blob.of(line)))));
+                                    line.text("url"), line.getLong("start"), line.getLong("end"), Blob.of(line)))));
                 case "chunk" ->
                     logs.getLast()
                             .chunks
                             .add(new Chunk(
                                     line.text("key"),
-                                    line.number("base"),
-                                    line.number("next"),
-                                    line.number("bytes"),
-                                    line.integer("checksum")));
-                default -> throw line.unknown();
+                                    line.getLong("base"),
+                                    line.getLong("next"),
+                                    line.getLong("bytes"),
+                                    line.getInt("checksum")));
+                default -> throw Lines.unknown(line.kind());
             }
         }
-        Line first = lines.getFirst();
+        FieldLine first = lines.getFirst();
         return new Manifest(Boolean.parseBoolean(first.text("secured")), Blob.of(first), files, logs);
     }
 }

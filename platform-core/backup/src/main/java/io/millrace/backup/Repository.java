@@ -1,6 +1,7 @@
 package io.millrace.backup;
 
 import io.millrace.api.objects.ObjectStore;
+import io.millrace.api.text.FieldLine;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -197,7 +198,7 @@ public final class Repository {
             return new Contents(catalogFile.firstFormat(), List.of());
         }
         List<Blob> pages = new ArrayList<>();
-        List<Line> lines = new ArrayList<>();
+        List<FieldLine> lines = new ArrayList<>();
         try {
             readPage(generation.manifest(), pages, lines);
             return new Contents(Manifest.of(lines), pages);
@@ -207,7 +208,7 @@ public final class Repository {
         }
     }
 
-    private void readPage(Blob page, List<Blob> pages, List<Line> lines) throws IOException {
+    private void readPage(Blob page, List<Blob> pages, List<FieldLine> lines) throws IOException {
         byte[] bytes = pageCache.get(page);
         if (bytes == null) {
             bytes = read(page, "a table of contents");
@@ -217,7 +218,7 @@ public final class Repository {
             pageCache.put(page, bytes);
         }
         pages.add(page);
-        for (Line line : Line.decompress(bytes)) {
+        for (FieldLine line : Lines.decompress(bytes)) {
             if (line.kind().equals(Upload.PAGE)) {
                 readPage(Blob.of(line), pages, lines);
             } else {

@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.api.text.FieldLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,17 +67,17 @@ final class Upload {
 
     /** Ends pages at lines chosen by their content, so that the unchanged parts of a long manifest are shared. */
     Blob manifest(Manifest manifest) throws IOException {
-        List<Line> root = new ArrayList<>();
-        List<Line> page = new ArrayList<>();
-        for (Line line : manifest.lines()) {
+        List<FieldLine> root = new ArrayList<>();
+        List<FieldLine> page = new ArrayList<>();
+        for (FieldLine line : manifest.lines()) {
             page.add(line);
             if (line.toString().hashCode() % AVERAGE_PAGE_LINES == 0 && page.size() > AVERAGE_PAGE_LINES / 8) {
-                root.add(blob(Line.compress(page)).addTo(new Line(PAGE)));
+                root.add(blob(Lines.compress(page)).addTo(new FieldLine(PAGE)));
                 page.clear();
             }
         }
         root.addAll(page);
-        return blob(Line.compress(root));
+        return blob(Lines.compress(root));
     }
 
     /** Tells the next run to sweep if this one does not reach {@link #unmark}. */

@@ -3,12 +3,16 @@ package io.millrace.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +64,22 @@ class EncryptionTest {
         assertThatThrownBy(() -> cluster.backUp(new Repository(store, Optional.empty()), null, false))
                 .hasMessageContaining("is encrypted; give its key file");
         assertThat(store.objects.get(Keys.CATALOG)).isEqualTo(catalog);
+    }
+
+    /** The objects were written by the first release with format 2, and are never regenerated. */
+    @Test
+    void aReleasedBackupCanBeRead() throws Exception {
+        Properties objects = new Properties();
+        try (InputStream in = getClass().getResourceAsStream("/format-2.properties")) {
+            objects.load(in);
+        }
+        objects.forEach((key, value) ->
+                store.objects.put((String) key, Base64.getDecoder().decode((String) value)));
+        Repository repository = new Repository(store, PASSPHRASE);
+        Catalog catalog = repository.verify();
+        assertThat(catalog.keep()).hasDays(30);
+        assertThat(ModelCluster.restored(repository, catalog.generations().getLast()))
+                .isEqualTo(Map.of(0L, "salary"));
     }
 
     @Test

@@ -1,7 +1,8 @@
 package io.millrace.broker.tier;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.api.text.FieldLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,46 +29,28 @@ final class Document {
         }
     }
 
-    record Line(Map<String, String> fields) {
-
-        String text(String name) {
-            String value = fields.get(name);
-            if (value == null) {
-                throw new IllegalArgumentException("the field " + name + " is missing");
-            }
-            return value;
-        }
-
-        long getLong(String name) {
-            return Long.parseLong(text(name));
-        }
-
-        int getInt(String name) {
-            return Integer.parseInt(text(name));
-        }
-    }
-
     static final class Writer {
-        private final StringBuilder text = new StringBuilder();
+        private final List<FieldLine> lines = new ArrayList<>();
 
         Writer(String type) {
-            text.append("millrace-").append(type).append(" version=").append(VERSION);
+            line("millrace-" + type).field("version", VERSION);
         }
 
         Writer line(String kind) {
-            text.append('\n').append(kind);
+            lines.add(new FieldLine(kind));
             return this;
         }
 
-        /** @param value without white space */
         Writer field(String name, Object value) {
-            text.append(' ').append(name).append('=').append(value);
+            lines.getLast().with(name, value);
             return this;
         }
 
         byte[] toBytes() {
-            byte[] body = (text + "\n").getBytes(US_ASCII);
-            return (text + "\n" + checksumLine(body, body.length)).getBytes(US_ASCII);
+            StringBuilder text = new StringBuilder();
+            lines.forEach(line -> text.append(line).append('\n'));
+            byte[] body = text.toString().getBytes(UTF_8);
+            return text.append(checksumLine(body, body.length)).toString().getBytes(UTF_8);
         }
     }
 
@@ -78,11 +61,11 @@ final class Document {
     /** @param decoder throws IllegalArgumentException for invalid content */
     static <T> T parse(String key, String type, byte[] bytes, Function<Document, T> decoder) throws DamagedException {
         int body = bytes.length - CHECKSUM_LINE_BYTES;
-        if (body < 0 || !new String(bytes, body, CHECKSUM_LINE_BYTES, US_ASCII).equals(checksumLine(bytes, body))) {
+        if (body < 0 || !new String(bytes, body, CHECKSUM_LINE_BYTES, UTF_8).equals(checksumLine(bytes, body))) {
             throw new DamagedException(key, "its checksum does not match");
         }
         Document document = new Document();
-        new String(bytes, 0, body, US_ASCII).lines().forEach(document::add);
+        new String(bytes, 0, body, UTF_8).lines().forEach(document::add);
         try {
             int version = document.only("millrace-" + type).getInt("version");
             if (version != VERSION) {
@@ -100,30 +83,19 @@ final class Document {
         lines.computeIfAbsent(kind, _ -> new ArrayList<>()).add(line);
     }
 
-    <T> List<T> all(String kind, Function<Line, T> decoder) {
+    <T> List<T> all(String kind, Function<FieldLine, T> decoder) {
         return lines.getOrDefault(kind, List.of()).stream()
-                .map(Document::fields)
+                .map(FieldLine::parse)
                 .map(decoder)
                 .toList();
     }
 
-    Line only(String kind) {
-        List<Line> found = all(kind, line -> line);
+    FieldLine only(String kind) {
+        List<FieldLine> found = all(kind, line -> line);
         if (found.size() != 1) {
             throw new IllegalArgumentException("it has " + found.size() + " lines of the kind " + kind);
         }
         return found.getFirst();
-    }
-
-    private static Line fields(String line) {
-        Map<String, String> fields = new HashMap<>();
-        for (String field : line.split(" ", -1)) {
-            int equals = field.indexOf('=');
-            if (equals > 0) {
-                fields.put(field.substring(0, equals), field.substring(equals + 1));
-            }
-        }
-        return new Line(fields);
     }
 
     private static String checksumLine(byte[] bytes, int length) {

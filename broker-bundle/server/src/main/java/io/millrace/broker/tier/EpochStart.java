@@ -1,5 +1,7 @@
 package io.millrace.broker.tier;
 
+import io.millrace.api.text.FieldLine;
+
 /** The first offset of a leader epoch. */
 public record EpochStart(int epoch, long startOffset) {
 
@@ -7,7 +9,7 @@ public record EpochStart(int epoch, long startOffset) {
         out.line("epoch").field("epoch", epoch).field("start", startOffset);
     }
 
-    static EpochStart read(Document.Line line) {
+    static EpochStart read(FieldLine line) {
         return new EpochStart(line.getInt("epoch"), line.getLong("start"));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.broker.tier;
 
 import io.millrace.api.objects.ObjectStore;
+import io.millrace.api.text.FieldLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,7 +176,7 @@ public record Manifest(
     /** Decodes a manifest without the segments of its pages. @param key names the object in errors */
     public static Manifest decode(String key, byte[] bytes) throws IOException {
         return Document.parse(key, "manifest", bytes, document -> {
-            Document.Line head = document.only("partition");
+            FieldLine head = document.only("partition");
             return new Manifest(
                     head.getLong("sequence"),
                     head.getInt("leaderEpoch"),

@@ -1,10 +1,8 @@
 package io.millrace.broker.tier;
 
 import io.millrace.api.objects.ObjectStore;
+import io.millrace.api.text.FieldLine;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +68,7 @@ public record Pin(String location, long sequence, List<Range> ranges) {
     public byte[] encode() {
         Document.Writer out = new Document.Writer("pin")
                 .line("backup")
-                .field("location", URLEncoder.encode(location, StandardCharsets.UTF_8))
+                .field("location", location)
                 .field("sequence", sequence);
         for (Range range : ranges) {
             out.line("range")
@@ -89,12 +87,12 @@ public record Pin(String location, long sequence, List<Range> ranges) {
                 "pin",
                 bytes,
                 document -> new Pin(
-                        URLDecoder.decode(document.only("backup").text("location"), StandardCharsets.UTF_8),
+                        document.only("backup").text("location"),
                         document.only("backup").getLong("sequence"),
                         document.all("range", Pin::range)));
     }
 
-    private static Range range(Document.Line line) {
+    private static Range range(FieldLine line) {
         return new Range(
                 Uuid.fromString(line.text("topic")),
                 line.getInt("partition"),

@@ -1,6 +1,7 @@
 package io.millrace.broker.tier;
 
 import io.millrace.api.objects.ObjectStore;
+import io.millrace.api.text.FieldLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -61,7 +62,7 @@ public record RemoteIndex(List<Chunk> chunks, List<Aborted> aborted, List<EpochS
                                 .decode(document.only("producers").text("snapshot")))));
     }
 
-    private static Chunk chunk(Document.Line line) {
+    private static Chunk chunk(FieldLine line) {
         return new Chunk(
                 line.getLong("position"),
                 line.getInt("bytes"),
@@ -71,7 +72,7 @@ public record RemoteIndex(List<Chunk> chunks, List<Aborted> aborted, List<EpochS
                 line.getInt("crc32c"));
     }
 
-    private static Aborted aborted(Document.Line line) {
+    private static Aborted aborted(FieldLine line) {
         return new Aborted(line.getLong("producer"), line.getLong("first"), line.getLong("last"));
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.broker.tier;
 
+import io.millrace.api.text.FieldLine;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -40,7 +41,7 @@ public record RemoteSegment(
                 .field("retentionTime", retentionTime);
     }
 
-    static RemoteSegment read(Document.Line line) {
+    static RemoteSegment read(FieldLine line) {
         return new RemoteSegment(
                 line.text("name"),
                 line.getLong("base"),

@@ -34,7 +34,7 @@ class TierFormatsTest {
         """;
     private static final String PIN = """
         millrace-pin version=1
-        backup location=s3%3A%2F%2Fbucket sequence=6
+        backup location=s3://bucket sequence=6
         range topic=AAAAAAAAAAEAAAAAAAAAAQ partition=2 start=19 end=40
         """;
 
