@@ -16,13 +16,14 @@ import {Job, Jobs} from './jobs.js';
 import {Message} from './message.js';
 import {unreachableSince} from './platform.js';
 import {Copies} from './copies.js';
+import {Mirrors} from './mirrors.js';
 import {Plugin, Plugins} from './plugins.js';
 import {Subject, Subjects} from './schemas.js';
 import {userMenu} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PAGES = {'': 'Flow', topics: 'Topics', sql: 'SQL', groups: 'Consumers', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
+const PAGES = {'': 'Flow', topics: 'Topics', sql: 'SQL', groups: 'Consumers', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', mirrors: 'Mirrors', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
   nodes: 'Nodes'};
 
 let view = {draw: () => nothing, close: () => {}};
@@ -40,6 +41,7 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case 'edit': return new ConnectorForm({name: part});
     case 'jobs': return name === undefined ? new Jobs() : new Job(name, part);
     case 'copies': return new Copies();
+    case 'mirrors': return new Mirrors();
     case 'plugins': return name === undefined ? new Plugins() : new Plugin(name);
     case 'access': return new Access();
     // The chart library is loaded only for these pages.

@@ -181,11 +181,12 @@ final class Mirror {
         Map<?, ?> result =
                 scope.run(target, "cutover", Map.of("check_only", check, "wait_seconds", wait, "force", force));
         if (check) {
-            return conclude(
+            int exitCode = conclude(
                     result,
                     output,
                     "ready; stop the source's clients and run the cutover",
                     "not ready for a cutover; the mirror continues");
+            return ((List<?>) result.get("warnings")).isEmpty() ? exitCode : EXIT_PROBLEM_FOUND;
         }
         if (!Boolean.TRUE.equals(result.get("promoted"))) {
             MirrorReport.printResult(result, output, "nothing was changed; the mirror continues");

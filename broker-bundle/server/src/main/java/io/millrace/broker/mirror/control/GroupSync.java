@@ -56,10 +56,14 @@ final class GroupSync {
         try {
             Set<String> readOnly = target.topics(Target.READ_ONLY);
             boolean isComplete = state.findings().problems().isEmpty();
-            source.forEach((group, offsets) -> offsets.keySet()
-                    .removeIf(partition -> !readOnly.contains(partition.topic())
-                            || !config.selectsGroup(group)
-                            || (isComplete && same.contains(partition.topic()))));
+            source.keySet().removeIf(group -> !config.selectsGroup(group));
+            source.forEach((group, offsets) -> {
+                // What could not be read this time keeps its last value.
+                boolean isRead = isComplete || state.offsets().containsKey(group);
+                offsets.keySet()
+                        .removeIf(it -> !readOnly.contains(it.topic())
+                                || (state.topics().containsKey(it.topic()) && (isRead || !same.contains(it.topic()))));
+            });
             state.offsets()
                     .forEach((group, offsets) -> offsets.forEach((partition, offset) -> {
                         if (same.contains(partition.topic())) {

@@ -9,8 +9,8 @@ import java.util.List;
  */
 final class LagHistory {
 
-    /** How long the lag may fail to shrink before that is a problem. */
-    static final long PATIENCE_MS = 60_000;
+    /** A lag is stuck after two periods in which it has not shrunk. A single one may just have had a burst. */
+    private static final long PERIOD_MS = 30_000;
 
     private static final int MAX_SAMPLES = 64;
 
@@ -18,7 +18,7 @@ final class LagHistory {
      * @param records offsets that the target lacks; transaction markers and gaps count too
      * @param seconds how long ago the source last had no more than the target has now; if that was before the first
      *     sample, the time since that sample
-     * @param isStuck whether the lag is old and has not shrunk for {@link #PATIENCE_MS}
+     * @param isStuck whether the lag is old and has not shrunk for a minute
      */
     record Lag(long records, long seconds, boolean isStuck) {}
 
@@ -29,16 +29,17 @@ final class LagHistory {
 
     private long comparedRecords;
     private long comparedAtMs;
-    private boolean isGrowing;
+    private int periodsWithoutProgress;
 
     /** @param source the end offsets by partition, which were read before the target's */
     Lag add(long nowMs, long[] source, long[] target) {
         long records = behind(source, target);
-        if (samples.isEmpty() || records < comparedRecords || records == 0) {
-            isGrowing = false;
-        }
-        if (samples.isEmpty() || records == 0 || nowMs - comparedAtMs >= PATIENCE_MS) {
-            isGrowing = !samples.isEmpty() && records > 0 && records >= comparedRecords;
+        if (samples.isEmpty() || records == 0 || records < comparedRecords) {
+            periodsWithoutProgress = 0;
+            comparedRecords = records;
+            comparedAtMs = nowMs;
+        } else if (nowMs - comparedAtMs >= PERIOD_MS) {
+            periodsWithoutProgress++;
             comparedRecords = records;
             comparedAtMs = nowMs;
         }
@@ -50,7 +51,8 @@ final class LagHistory {
             samples.remove(densest());
         }
         long ageMs = nowMs - samples.getFirst().timeMs;
-        return new Lag(records, records == 0 ? 0 : ageMs / 1000 + 1, isGrowing && ageMs >= PATIENCE_MS);
+        long seconds = records == 0 ? 0 : Math.max(1, Math.ceilDiv(ageMs, 1000));
+        return new Lag(records, seconds, periodsWithoutProgress >= 2 && ageMs >= 2 * PERIOD_MS);
     }
 
     /** Returns the sample whose loss costs the least precision. */

@@ -38,22 +38,13 @@ final class MirrorStatus {
                 topics.add(topic);
             });
         }
-        boolean isPromoted = target.config().hasEnded() && lags.isEmpty();
-        if (isPromoted) {
-            // The last round may be older than the promotion.
-            findings.problems().clear();
-            findings.warnings().clear();
-        }
+        boolean isPromoted = sync.hasEnded() && lags.isEmpty();
         boolean isStarting = !isPromoted && sync.isStarting();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", mirror.name());
         json.put("source", mirror.bootstrap());
         json.put("source_cluster_id", mirror.sourceClusterId());
-        json.put(
-                "state",
-                isPromoted
-                        ? "promoted"
-                        : isStarting ? "starting" : findings.problems().isEmpty() ? "mirroring" : "stalled");
+        json.put("state", isPromoted ? "promoted" : state(sync, findings));
         json.put("healthy", !isStarting && findings.unhealthy().isEmpty());
         if (!isPromoted) {
             boolean isKnown = !isStarting
@@ -75,6 +66,16 @@ final class MirrorStatus {
         json.put("client_config", new TreeMap<>(SourceSettings.redacted(mirror.settings())));
         json.put("operation", sync.operation().map(Operation::toJson).orElse(null));
         return findings.addTo(json);
+    }
+
+    private static String state(MirrorSync sync, Findings findings) {
+        if (sync.hasEnded()) {
+            return "failing over";
+        }
+        if (sync.isStarting()) {
+            return "starting";
+        }
+        return findings.problems().isEmpty() ? "mirroring" : "stalled";
     }
 
     private static Map<String, Object> topic(Target target, MirrorTopic mark, Findings findings) {

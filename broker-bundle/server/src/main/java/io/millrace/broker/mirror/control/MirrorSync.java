@@ -103,7 +103,7 @@ final class MirrorSync implements AutoCloseable {
         Findings found = new Findings();
         try {
             finishAbandoned();
-            if (target.config().hasEnded() && target.topics(Target.FOLLOWING).isEmpty()) {
+            if (hasEnded() && target.topics(Target.FOLLOWING).isEmpty()) {
                 state = null;
                 synchronized (this) {
                     if (source != null && !isBusy()) {
@@ -119,6 +119,10 @@ final class MirrorSync implements AutoCloseable {
             found.problems().add("cannot follow the source: " + SourceReader.reason(e));
         }
         findings = found;
+        publish();
+    }
+
+    private void publish() {
         if (!closed) {
             PublishedFindings.publish(target, findings().unhealthy());
         }
@@ -191,6 +195,13 @@ final class MirrorSync implements AutoCloseable {
         }
     }
 
+    /** Also true for a mirror that was just deleted. */
+    boolean hasEnded() {
+        return Mirror.of(target.metadata().image(), target.name())
+                .map(mirror -> mirror.options().containsKey(MirrorConfig.ENDED))
+                .orElse(true);
+    }
+
     boolean isStarting() {
         return firstRound.getCount() > 0;
     }
@@ -205,8 +216,12 @@ final class MirrorSync implements AutoCloseable {
 
     /** Returns the findings of the last round, with those of the partitions and the lag as they are now. */
     Findings findings() {
-        Findings all = new Findings().addAll(findings);
         Set<String> topics = target.topics(Target.FOLLOWING);
+        if (topics.isEmpty() && hasEnded()) {
+            // The last round may be older than the promotion.
+            return new Findings();
+        }
+        Findings all = new Findings().addAll(findings);
         all.problems().addAll(target.stops(topics));
         boolean isExplained = !all.problems().isEmpty() || isStarting();
         for (String topic : topics) {
@@ -241,7 +256,10 @@ final class MirrorSync implements AutoCloseable {
         }
         operation().ifPresent(Operation::cancel);
         operation = new Operation(type);
-        operation.start(target.name(), work, this::wake);
+        operation.start(target.name(), work, () -> {
+            wake();
+            publish();
+        });
         return operation;
     }
 

@@ -29,6 +29,8 @@ final class Realignment {
     private final Findings findings = new Findings();
     /** The partitions that this operation has told to realign. */
     private final Set<TopicPartition> changed = new HashSet<>();
+    /** The offsets from which their logs have other records than before. */
+    private final Map<TopicPartition, Long> cuts = new HashMap<>();
     /** What earlier realignments gave up. */
     private final Map<TopicPartition, MirrorPartition.SetAside> before = new HashMap<>();
 
@@ -95,6 +97,9 @@ final class Realignment {
                     MirrorPartition.of(image, partition).stop().map(MirrorPartition.Stop::reason);
             if (discards) {
                 records.addAll(MirrorChanges.recopy(image, partition));
+                if (isRecreated || reason.equals(Optional.of(Reason.DIVERGED))) {
+                    cuts.put(partition, 0L);
+                }
                 changed.add(partition);
             } else if (!isRecreated && reason.equals(Optional.of(Reason.OTHER_CLUSTER))) {
                 records.addAll(MirrorChanges.retry(image, partition));
@@ -125,12 +130,12 @@ final class Realignment {
                 .anyMatch(now -> now == State.ALIGNING || now == State.DISCARDING)) {
             operation.pause("the leaders compare their logs with the source's");
         }
-        Map<TopicPartition, Long> cuts = new HashMap<>();
         List<Map<String, Object>> rows = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             Optional<MirrorPartition.SetAside> aside =
                     target.partition(partition).setAside().filter(it -> !it.equals(before.get(partition)));
-            aside.filter(_ -> changed.contains(partition)).ifPresent(it -> cuts.put(partition, it.offset()));
+            aside.filter(it -> changed.contains(partition) && it.offset() < it.formerEnd())
+                    .ifPresent(it -> cuts.put(partition, it.offset()));
             if (changed.contains(partition) || aside.isPresent()) {
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("topic", partition.topic());
@@ -144,6 +149,10 @@ final class Realignment {
             }
         }
         sync.groups().lower(_ -> cuts, findings);
+        if (cuts.containsKey(new TopicPartition(target.schemasTopic(), 0))) {
+            findings.warnings()
+                    .add("the schema registry has given up schemas; restart the nodes, which still have them");
+        }
         findings.problems().addAll(target.stops(topics));
         return findings.addTo(new HashMap<>(Map.of("topics", rows)));
     }

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsResult;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
@@ -77,9 +78,7 @@ final class SourceReader {
                 continue;
             }
             if (group.type().equals(Optional.of(GroupType.SHARE))) {
-                findings.warnings()
-                        .add("the share group " + group.groupId() + " is not copied; set its start offsets here"
-                                + " yourself, and add it to the excluded groups");
+                reportShareGroup(group.groupId());
                 continue;
             }
             groups.add(group.groupId());
@@ -96,6 +95,23 @@ final class SourceReader {
                                         ? "the source's user may not describe group " + group
                                                 + "; grant Describe on it, or exclude it"
                                         : "cannot read the source's offsets of group " + group + ": " + reason(e)));
+    }
+
+    private void reportShareGroup(String group) {
+        try {
+            Set<TopicPartition> partitions = await(source.admin()
+                            .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                            .partitionsToOffsetInfo(group))
+                    .keySet();
+            if (partitions.stream().noneMatch(partition -> config.selectsTopic(partition.topic()))) {
+                return;
+            }
+        } catch (KafkaException _) {
+            // It may consume a selected topic.
+        }
+        findings.warnings()
+                .add("the share group " + group + " is not copied; set its start offsets here yourself, and add it to"
+                        + " the excluded groups");
     }
 
     private Map<String, SourceTopic> topics(Set<String> mirrored, Predicate<String> skipped) {
