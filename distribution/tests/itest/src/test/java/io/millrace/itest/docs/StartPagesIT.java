@@ -60,16 +60,11 @@ class StartPagesIT {
         +\
         """;
 
-    /** Waits for what the page promises of MirrorMaker, then removes the group so that the import has to restore it. */
+    /** The group continues at its next record, and the topic is writable. */
     private static final String MIRRORED = """
-        [ "$(millrace consume orders --follow --count 3 | xargs)" = 'tea cup pot' ]
-        until millrace group describe billing | grep '^orders'; do sleep 2; done
-        millrace connector delete mirror-offsets
-        millrace connector delete mirror-records
-        millrace consume orders --group billing | grep pot
-        millrace group delete billing
         . $BLOCK
-        millrace group describe billing | grep -E '^orders +0 +2 '\
+        [ "$(millrace consume orders --group billing | xargs)" = pot ]
+        millrace produce orders lid\
         """;
 
     @TempDir
@@ -143,17 +138,16 @@ class StartPagesIT {
         }
     }
 
-    /** The old cluster is a second node. {@link ForeignPluginsIT} runs MirrorMaker against Apache Kafka. */
+    /** The old cluster is a second node. */
     @Test
     void topicsAndGroupOffsetsMoveFromAnotherCluster() throws Exception {
         try (Millrace old = Millrace.start(directory.resolve("old"));
-                PageReader reader = new PageReader(directory.resolve("reader"));
-                UserRepository repository = repository(directory)) {
-            reader.with(repository.environment()).where("kafka1:9092", old.bootstrap());
+                PageReader reader = new PageReader(directory.resolve("reader"))) {
+            reader.where("kafka1:9092", old.bootstrap());
             reader.read(
                     "docs/migrating.md",
                     directory.resolve("migration"),
-                    Map.of("millrace plugin install", OLD_CLUSTER, "kafka-consumer-groups", MIRRORED));
+                    Map.of("millrace mirror create", OLD_CLUSTER, "millrace mirror cutover", MIRRORED));
             reader.assertAllExamplesPassed();
         }
     }
