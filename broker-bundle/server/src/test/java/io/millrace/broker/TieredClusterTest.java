@@ -93,7 +93,8 @@ class TieredClusterTest {
 
     @Test
     void followersDeleteWhatTheLeaderHasUploadedAlsoWhenIdle() throws Exception {
-        TopicPartition partition = create("idle", List.of(1, 2, 3), "segment.ms", "100");
+        // By then the leader has nothing else to tell its followers.
+        TopicPartition partition = create("idle", List.of(1, 2, 3), "segment.ms", "2500");
 
         write(partition, 0, 3);
 

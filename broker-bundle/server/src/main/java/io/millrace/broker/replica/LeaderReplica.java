@@ -161,6 +161,11 @@ final class LeaderReplica implements CommitTracker {
         followers.forEach(follower -> follower.onUpdate(id, awaited));
     }
 
+    @Override
+    public void startMoved() {
+        followers.forEach(follower -> follower.onUpdate(id, true));
+    }
+
     /** Called when more of the log may be on stable storage. */
     private void onStored() {
         updateState(() -> {});

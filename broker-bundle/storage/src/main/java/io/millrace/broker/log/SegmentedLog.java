@@ -427,7 +427,12 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public long deleteBefore(long offset) {
-        return RecordDeletion.deleteBefore(this, offset, clock.millis());
+        long start = RecordDeletion.deleteBefore(this, offset, clock.millis());
+        CommitTracker commitment = role.commitTracker();
+        if (commitment != null && limits.tiered()) {
+            commitment.startMoved();
+        }
+        return start;
     }
 
     @Override

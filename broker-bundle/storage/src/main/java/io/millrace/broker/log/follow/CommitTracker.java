@@ -31,6 +31,9 @@ public interface CommitTracker {
      */
     void appended(boolean awaited);
 
+    /** Called after the start offset of a tiered log has moved. Its followers have no retention of their own. */
+    default void startMoved() {}
+
     /**
      * Blocks until everything before the offset is committed.
      *
