@@ -31,8 +31,8 @@ function section(mirror) {
       {title: 'Topic', kind: 'name', value: row => row.topic, cell: row => html`<a href="#/topics/${encodeURIComponent(row.topic)}">${row.topic}</a>`},
       {title: 'State', value: row => row.state},
       {title: 'Partitions', kind: 'number', value: row => row.partitions},
-      lag('Lag in records', 'lag_records'),
-      lag('Lag in seconds', 'lag_seconds'),
+      lag('Lag', 'lag_records'),
+      lag('Seconds', 'lag_seconds'),
     ], mirror.topics, {name: `mirror-${mirror.name}`, key: row => row.topic})}
     ${mirror.notes.map(note => html`<p class="hint">${note}</p>`)}`;
 }

@@ -32,6 +32,9 @@ final class MirrorStatus {
                 Map<String, Object> topic = topic(target, mark, findings);
                 if (mark.phase() != Phase.PROMOTED) {
                     lags.add(sync.lags().of(name));
+                    if (lags.getLast().isEmpty() && !findings.problems().isEmpty()) {
+                        topic.replace("state", "mirroring", "stalled");
+                    }
                     topic.put("lag_records", lags.getLast().map(Lag::records).orElse(null));
                     topic.put("lag_seconds", lags.getLast().map(Lag::seconds).orElse(null));
                 }

@@ -3,14 +3,17 @@ package io.millrace.broker.mirror.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class OffsetPlannerTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);

@@ -8,6 +8,7 @@ import io.millrace.broker.mirror.MirrorTopic.Phase;
 import io.millrace.broker.mirror.control.TopicPlanner.LocalTopic;
 import io.millrace.broker.mirror.control.TopicPlanner.Step;
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class TopicPlannerTest {
 
     private static final Map<String, String> DEFAULTS = Map.of("cleanup.policy", "delete", "retention.ms", "604800000");

@@ -213,7 +213,7 @@ class SecuredMirrorIT {
         send(source, "payments", "p3");
         startTarget();
         awaitFinding("refused the login");
-        assertThat(mirror(3, "status prod")).containsPattern("payments +mirroring +1 +unknown +unknown");
+        assertThat(mirror(3, "status prod")).containsPattern("payments +stalled +1 +unknown +unknown");
 
         mirror(0, "update prod --bandwidth 10MiB --client-config " + clientConfig(NEW_PASSWORD));
         awaitHealthy();
