@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,16 +65,18 @@ class TieredStorageBenchmark {
     private Admin admin;
     private int topics;
 
-    @Test
-    void run() throws Exception {
-        try (S3Server server = S3Server.minio(directory)) {
-            s3 = server;
-            try (Millrace first = start("first", List.of());
-                    Admin client = Admin.create(Map.of("bootstrap.servers", first.bootstrap()))) {
-                node = first;
-                admin = client;
-                List<ComparedFigures> figures = List.of(uploads(), replay(), newReplica());
-                figures.forEach(ComparedFigures::print);
+    @BeforeEach
+    void startNode() throws Exception {
+        s3 = S3Server.minio(directory);
+        node = start("first", List.of());
+        admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+    }
+
+    @AfterEach
+    void stopNode() throws Exception {
+        for (AutoCloseable part : Arrays.asList(admin, node, s3)) {
+            if (part != null) {
+                part.close();
             }
         }
     }
@@ -87,7 +92,8 @@ class TieredStorageBenchmark {
      * A tiered run lasts until its closed segments are uploaded. A real store has its own processors, so one figure
      * subtracts the time that MinIO took from these. Round -1 is the warm-up.
      */
-    private ComparedFigures uploads() throws Exception {
+    @Test
+    void uploads() throws Exception {
         ComparedFigures figures = new ComparedFigures(TIERED, LOCAL);
         for (int round = -1; round < ROUNDS; round++) {
             for (String kind : inTurn(round, TIERED, LOCAL)) {
@@ -116,10 +122,11 @@ class TieredStorageBenchmark {
                 admin.deleteTopics(List.of(topic)).all().get();
             }
         }
-        return figures;
+        figures.print();
     }
 
-    private ComparedFigures replay() throws Exception {
+    @Test
+    void replay() throws Exception {
         ComparedFigures figures = new ComparedFigures("replay", "download");
         String topic = createHistory(BYTES, RECORD_BYTES);
         long remoteEnd = localStart(topic);
@@ -143,11 +150,11 @@ class TieredStorageBenchmark {
                     "RESULT cache after replays of %,d MB: %,.0f MB%n",
                     bytes / 1_000_000, node.meter("millrace_remote_cache_bytes") / 1e6);
         }
-        admin.deleteTopics(List.of(topic)).all().get();
-        return figures;
+        figures.print();
     }
 
-    private ComparedFigures newReplica() throws Exception {
+    @Test
+    void newReplica() throws Exception {
         String longer = 10 * BYTES / 1_000_000 + " MB";
         String shorter = BYTES / 1_000_000 + " MB";
         ComparedFigures figures = new ComparedFigures(longer, shorter);
@@ -173,7 +180,7 @@ class TieredStorageBenchmark {
                 }
             }
         }
-        return figures;
+        figures.print();
     }
 
     /** Leaves only the active segment local, and about equally full for every history. */
