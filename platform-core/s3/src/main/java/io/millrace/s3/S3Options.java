@@ -15,6 +15,7 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -84,14 +85,14 @@ final class S3Options {
     }
 
     SdkHttpClient httpClient() {
-        return new StallGuard(
-                Apache5HttpClient.builder()
-                        .maxConnections(MAX_CONNECTIONS)
-                        .connectionTimeout(timeout.dividedBy(3).plusMillis(1))
-                        .connectionAcquisitionTimeout(timeout)
-                        .socketTimeout(timeout)
-                        .build(),
-                timeout);
+        SdkHttpClient http = Apache5HttpClient.builder()
+                .maxConnections(MAX_CONNECTIONS)
+                .connectionTimeout(timeout.dividedBy(3).plusMillis(1))
+                .connectionAcquisitionTimeout(timeout)
+                .socketTimeout(timeout)
+                .build();
+        boolean hasProxy = ProxyConfiguration.builder().build().host() != null;
+        return new StallGuard(hasProxy ? http : new LargeUploads(http, MAX_CONNECTIONS, timeout), timeout);
     }
 
     /** May block, because the SDK asks the instance metadata service for a region that nothing else names. */

@@ -16,7 +16,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 /** An object's content, read once for the checksum that the store verifies, and then once for each attempt. */
 final class UploadBody implements AutoCloseable {
 
-    private static final int BUFFER_BYTES = 256 * 1024;
+    static final int BUFFER_BYTES = 128 * 1024;
 
     private final long length;
     private final Content content;

@@ -36,6 +36,9 @@ class MinioStoreIT extends S3StoreContract {
                 proxy.set(fault, _ -> requests.getAndIncrement() % 2 == 0);
                 faulty.put("brief", bytes(fault.name()));
                 assertThat(faulty.get("brief").orElseThrow().bytes()).isEqualTo(bytes(fault.name()));
+                byte[] large = randomBytes(2_000_000 + fault.ordinal());
+                faulty.put("large/ü +%2F", large);
+                assertThat(faulty.get("large/ü +%2F").orElseThrow().bytes()).isEqualTo(large);
 
                 proxy.set(fault);
                 assertThatThrownBy(() -> faulty.get("missing"))

@@ -66,6 +66,8 @@ abstract class S3StoreContract extends ObjectStoreContract {
                         .hasMessageStartingWith("cannot read s3://millrace/with/key at http://127.0.0.1:")
                         .hasMessageEndingWith("; check the access key and the secret key")
                         .hasMessageNotContainingAny("not-the-key", S3Server.SECRET_KEY, "\n");
+                assertThatThrownBy(() -> wrong.put("key", new byte[2_000_000]))
+                        .hasMessageEndingWith("; check the access key and the secret key");
             }
         }
     }
