@@ -45,7 +45,10 @@ final class SegmentUpload {
         LocalTier.Source source = local.open(extent);
         SegmentUpload upload = new SegmentUpload(source, onChunk);
         try (FileChannel _ = source.file()) {
-            store.put(keys.log(unread), extent.bytes(), () -> upload.new Batches());
+            store.put(
+                    keys.log(unread),
+                    extent.bytes(),
+                    () -> upload.chunks == null ? upload.new Batches() : upload.new Repeat());
         }
         RemoteIndex index = upload.index();
         store.put(keys.index(unread), index.encode());
@@ -68,6 +71,30 @@ final class SegmentUpload {
                         .map(epoch -> new EpochStart(epoch.getKey(), epoch.getValue()))
                         .toList(),
                 source.producers());
+    }
+
+    /** The S3 client reads everything first for a checksum, by which the store then verifies these bytes. */
+    private final class Repeat extends InputStream {
+        private long position;
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] into, int at, int count) throws IOException {
+            long left = source.extent().bytes() - position;
+            if (left == 0) {
+                return -1;
+            }
+            onChunk.accept(0);
+            ByteBuffer target = ByteBuffer.wrap(into, at, (int) Math.min(left, Math.min(count, READ_BYTES)));
+            int read = source.file().read(target, source.position() + position);
+            position += Math.max(0, read);
+            return read;
+        }
     }
 
     private final class Batches extends InputStream {
@@ -94,14 +121,12 @@ final class SegmentUpload {
                 if (chunkPosition + chunkBytes == length) {
                     return -1;
                 }
-                boolean isRepeated = chunks != null;
                 try {
                     nextChunk();
                 } catch (KafkaException e) {
                     throw damaged(e.getMessage());
                 }
-                // The S3 client reads everything twice, first for its checksum.
-                onChunk.accept(isRepeated ? 0 : chunkBytes);
+                onChunk.accept(chunkBytes);
             }
             int copied = Math.min(count, chunkBytes - delivered);
             System.arraycopy(buffer, delivered, into, at, copied);
