@@ -115,6 +115,10 @@ public final class SecuredNode implements AutoCloseable {
         return directory.resolve(relative);
     }
 
+    public String url() {
+        return "https://127.0.0.1:" + httpPort;
+    }
+
     public String kafkaAddress() {
         return "127.0.0.1:" + kafkaPort;
     }
@@ -157,7 +161,7 @@ public final class SecuredNode implements AutoCloseable {
         String type = target.startsWith("/topics/")
                 ? "application/vnd.kafka.json.v2+json"
                 : target.startsWith("/consumers/") ? "application/vnd.kafka.v2+json" : "application/json";
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + httpPort + target))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url() + target))
                 .timeout(TIMEOUT)
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
