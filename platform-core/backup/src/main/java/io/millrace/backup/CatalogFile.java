@@ -21,6 +21,8 @@ final class CatalogFile {
     private final Optional<String> passphrase;
     private volatile Optional<Encryption> encryption = Optional.empty();
     private volatile Manifest firstFormat;
+    /** Remembered, because a schedule retries and deriving a key is slow. */
+    private volatile FieldLine rejected;
 
     CatalogFile(String location, Optional<String> passphrase) {
         this.location = location;
@@ -93,9 +95,15 @@ final class CatalogFile {
                             : " is encrypted; give its key file with --key-file, or in the setting backup.key.file"));
         }
         if (!isPlain && !encryption.map(Encryption::parameters).equals(Optional.of(parameters))) {
-            encryption = Optional.of(Encryption.open(passphrase.orElseThrow(), parameters)
-                    .orElseThrow(() -> new IOException("the key does not fit the backup in " + location
-                            + "; use the key file with which it was created")));
+            Optional<Encryption> opened = parameters.equals(rejected)
+                    ? Optional.empty()
+                    : Encryption.open(passphrase.orElseThrow(), parameters);
+            if (opened.isEmpty()) {
+                rejected = parameters;
+                throw new IOException("the key does not fit the backup in " + location
+                        + "; use the key file with which it was created");
+            }
+            encryption = opened;
         }
     }
 

@@ -106,12 +106,13 @@ public final class BackupSchedule implements AutoCloseable {
 
     private boolean shouldRun() {
         Cluster cluster = peers.cluster();
-        if (cluster == null || cluster.has(ROLE)) {
+        if (cluster == null) {
             return true;
         }
+        boolean hasRole = cluster.has(ROLE);
         ClusterNode holder = cluster.holder(ROLE);
         return holder != null
-                && holder.id() != peers.self()
+                && (hasRole || holder.id() != peers.self())
                 && cluster.nodes().stream().anyMatch(node -> node.id() == peers.self() && node.live())
                 && monitor.state().runner(holder.id()).equals(Optional.of(peers.self()));
     }

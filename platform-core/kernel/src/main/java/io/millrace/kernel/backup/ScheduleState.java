@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What the nodes have published about the schedule, and what follows from it. Pure.
@@ -47,11 +48,15 @@ record ScheduleState(SortedMap<Integer, Member> members, SortedSet<Integer> live
         }
     }
 
-    /** The holder of the role runs the backups. If it has no schedule, the first live node that has one does. */
+    /** The holder of the role runs the backups. If it cannot, the first live node that can does. */
     Optional<Integer> runner(int holder) {
-        return members.containsKey(holder)
-                ? Optional.of(holder)
-                : live.stream().filter(members::containsKey).findFirst();
+        List<Integer> candidates = Stream.concat(Stream.of(holder), live.stream())
+                .filter(members::containsKey)
+                .toList();
+        return candidates.stream()
+                .filter(node -> members.get(node).problem.isEmpty())
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
     }
 
     /** How much a restore would lose. Without a generation, the time since the schedule is known. */

@@ -70,9 +70,12 @@ class ScheduleStateTest {
     }
 
     @Test
-    void anotherNodeRunsTheBackupsIfTheHolderOfTheRoleHasNoSchedule() {
+    void anotherNodeRunsTheBackupsIfTheHolderOfTheRoleCannot() {
         ScheduleState state = state(Map.of(1, USUAL, 2, USUAL, 4, USUAL), Set.of(2, 3, 4), DONE);
         assertThat(state.runner(4)).contains(4);
         assertThat(state.runner(3)).contains(2);
+        Map<Integer, Member> members = Map.of(1, USUAL, 2, member("30d", "wrong key"));
+        assertThat(state(members, Set.of(1, 2), DONE).runner(2)).contains(1);
+        assertThat(state(members, Set.of(2), DONE).runner(2)).contains(2);
     }
 }
