@@ -123,10 +123,6 @@ public final class SecuredNode implements AutoCloseable {
         return "127.0.0.1:" + kafkaPort;
     }
 
-    public String url() {
-        return "https://127.0.0.1:" + httpPort;
-    }
-
     /** Returns a copy of the administrator's Kafka client settings. */
     public Properties clientSettings() {
         return (Properties) administrator.clone();
