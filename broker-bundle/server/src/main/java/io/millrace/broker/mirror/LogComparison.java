@@ -124,7 +124,8 @@ final class LogComparison {
             distance = Math.min(distance, Long.MAX_VALUE / 8) * 4;
         } while (scan.from > floor && scan.agreedBytes < limits.runBytes);
         // A transaction that spans the point of divergence may have ended differently on the two sides.
-        long first = Math.min(firstAborted(target, scan.agreed), firstAborted(source, scan.agreed));
+        long point = Math.max(floor, scan.agreed);
+        long first = Math.min(firstAborted(target, point), firstAborted(source, point));
         return first < scan.from ? new Scan(Math.max(floor, first), 0, 1) : scan;
     }
 
@@ -183,9 +184,9 @@ final class LogComparison {
                 step(ours, theirs);
             }
             differs |= sourceEnd < end;
-            supersedeFrom(source, differs ? agreed : end);
+            supersedeFrom(source, Math.max(floor, differs ? agreed : end));
             if (!differs) {
-                supersedeFrom(target, end);
+                supersedeFrom(target, Math.max(floor, end));
             }
             targetOnly = targetKeys.values().stream().min(Long::compare).orElse(NONE);
             sourceOnly = sourceKeys.values().stream().min(Long::compare).orElse(NONE);
@@ -204,7 +205,7 @@ final class LogComparison {
                 onOneSide(other, sourceKeys);
                 theirs.advance();
             } else if (compacted && own.offset() < (other == null ? sourceEnd : other.offset())) {
-                if (!isOpen(own)) {
+                if (!isOpen(own) || !own.record().hasValue()) {
                     onOneSide(own, targetKeys);
                 }
                 ours.advance();

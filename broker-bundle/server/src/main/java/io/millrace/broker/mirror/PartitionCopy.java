@@ -5,7 +5,6 @@ import io.millrace.broker.mirror.MirrorPartition.Reason;
 import io.millrace.broker.mirror.MirrorPartition.State;
 import io.millrace.broker.mirror.MirrorPartition.Stop;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,33 +222,43 @@ final class PartitionCopy {
 
     /**
      * A transaction that has vanished from the source was aborted, or all its records are superseded. It is aborted in
-     * the first free offset, because the producer's next marker would otherwise decide it.
+     * the first free offset, because the producer's next marker would otherwise decide it. If its producer appears
+     * before any free offset, its marker cannot have been removed.
      */
     private List<MemoryRecords> take(MemoryRecords fresh) {
+        Map<Long, ActiveProducer> open = vanished == null ? Map.of() : vanished;
         List<MemoryRecords> appends = new ArrayList<>(1);
+        long next = end;
         int from = 0;
         int at = 0;
         for (RecordBatch batch : fresh.batches()) {
-            if (vanished != null && !vanished.isEmpty()) {
-                ActiveProducer ending = batch.isControlBatch() ? vanished.remove(batch.producerId()) : null;
+            if (!open.isEmpty()) {
                 appends.add(slice(fresh, from, at));
                 from = at;
-                for (Iterator<ActiveProducer> open = vanished.values().iterator();
-                        open.hasNext() && end < batch.baseOffset(); ) {
-                    appends.add(SourceBatches.abortMarker(open.next(), end++));
-                    open.remove();
+                if (batch.baseOffset() - next >= open.size()) {
+                    for (ActiveProducer producer : open.values()) {
+                        appends.add(SourceBatches.abortMarker(producer, next++));
+                    }
+                    open.clear();
+                } else if (batch.baseOffset() > next) {
+                    stop(
+                            Reason.MISSED_DELETIONS,
+                            "the source may have removed a transaction's marker at offset " + next);
+                    return List.of();
                 }
-                if (ending != null && batch.countOrNull() == 0) {
-                    appends.add(SourceBatches.abortMarker(ending, batch.baseOffset()));
+                ActiveProducer appeared = open.remove(batch.producerId());
+                if (appeared != null && batch.isControlBatch() && batch.countOrNull() == 0) {
+                    appends.add(SourceBatches.abortMarker(appeared, batch.baseOffset()));
                     from += batch.sizeInBytes();
                 }
             }
             at += batch.sizeInBytes();
-            end = batch.nextOffset();
+            next = batch.nextOffset();
         }
         appends.add(slice(fresh, from, at));
         appends.removeIf(records -> records.sizeInBytes() == 0);
-        position = end;
+        end = next;
+        position = next;
         vanished = null;
         return appends;
     }
