@@ -227,6 +227,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             } else {
                 metadata = opened(parts, ClusterMetadata.open(folder.clusterId(), self, folder.metadataJournal(), store, settings));
                 tiering = opened(parts, new Tiering(metadata, remote, config.data().resolve("remote-cache"), clock));
+                Mirroring.promoteRestored(metadata);
                 cluster = opened(parts, Cluster.standalone(place, metadata));
             }
             known.set(metadata);

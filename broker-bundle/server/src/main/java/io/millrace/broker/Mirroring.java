@@ -6,6 +6,7 @@ import io.millrace.api.metrics.Meters;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MirrorMarks;
 import io.millrace.broker.mirror.NodeMirrors;
+import io.millrace.broker.mirror.RestoredMirrors;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,6 +24,13 @@ final class Mirroring implements HealthCheck, MeterSource, AutoCloseable {
         this.localClient = localClient;
         metadata.onChange(this::onChange);
         onChange();
+    }
+
+    /** @see RestoredMirrors#promote */
+    static void promoteRestored(ClusterMetadata metadata) {
+        if (!metadata.image().values().of(MirrorMarks.RESTORED).isEmpty()) {
+            RestoredMirrors.promote(metadata);
+        }
     }
 
     private synchronized void onChange() {

@@ -4,6 +4,7 @@ import io.millrace.api.broker.Snapshots;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.MirrorMarks;
 import io.millrace.broker.metadata.PendingReplicationFactor;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.metadata.TopicImport;
@@ -42,6 +43,9 @@ final class PortableMetadata {
                 if (factor > 1) {
                     records.add(PendingReplicationFactor.set(topic.id(), factor));
                 }
+            }
+            if (MirrorMarks.isReadOnly(image, topic.name())) {
+                records.add(new MetadataRecord.ValueSet(MirrorMarks.RESTORED, topic.name(), new byte[0]));
             }
             topics.put(topic.name(), new Snapshots.Topic(topic.id().toString(), topic.partitions()));
         }

@@ -24,6 +24,9 @@ public final class MirrorMarks {
     /** The kind of the values that have a partition's {@link #name}. */
     public static final String PARTITION = "mirror-partition";
 
+    /** The kind of the values with which a backup names its mirror topics. */
+    public static final String RESTORED = "mirror-restored";
+
     private MirrorMarks() {}
 
     public static String name(TopicPartition partition) {

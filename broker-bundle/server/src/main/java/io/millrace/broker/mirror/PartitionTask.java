@@ -312,15 +312,7 @@ final class PartitionTask {
             return change(stored.at(State.SEALED, point.get()));
         }
         if (allFenced.getAsBoolean()) {
-            for (ActiveProducer producer : open) {
-                led.log()
-                        .append(
-                                SourceBatches.abortMarker(producer, target.endOffset()),
-                                PartitionLog.Origin.MIRROR,
-                                led.leaderEpoch(),
-                                true);
-            }
-            led.log().requestDurable();
+            target.abortOpenTransactions(led.leaderEpoch());
         }
         return Optional.empty();
     }

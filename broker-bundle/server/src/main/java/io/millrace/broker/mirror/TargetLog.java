@@ -83,4 +83,16 @@ record TargetLog(PartitionLog log) implements RecordCursor.Log {
                 .sorted(Comparator.comparingLong(ActiveProducer::currentTransactionStart))
                 .toList();
     }
+
+    /** Does not wait for the markers to be committed. */
+    void abortOpenTransactions(int leaderEpoch) {
+        for (ActiveProducer producer : openTransactions()) {
+            log.append(
+                    SourceBatches.abortMarker(producer, log.endOffset()),
+                    PartitionLog.Origin.MIRROR,
+                    leaderEpoch,
+                    true);
+        }
+        log.requestDurable();
+    }
 }
