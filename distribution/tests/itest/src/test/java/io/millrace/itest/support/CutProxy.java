@@ -5,10 +5,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
-/** A TCP proxy to a local server that can reset all its connections at an arbitrary byte. */
+/** A TCP proxy to a local server that can delay its connections, and reset them at an arbitrary byte. */
 public final class CutProxy implements AutoCloseable {
 
     private static final String LOCAL = "127.0.0.1";
@@ -16,6 +21,8 @@ public final class CutProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private volatile Duration delay = Duration.ZERO;
+    private volatile boolean down;
 
     private CutProxy(ServerSocket listener, int target) {
         this.listener = listener;
@@ -51,6 +58,10 @@ public final class CutProxy implements AutoCloseable {
     }
 
     private void connect(Socket client) {
+        if (down) {
+            closeSocket(client);
+            return;
+        }
         try {
             Socket server = new Socket(LOCAL, target);
             open.add(server);
@@ -63,12 +74,51 @@ public final class CutProxy implements AutoCloseable {
 
     private void forward(Socket from, Socket to) {
         try {
-            from.getInputStream().transferTo(to.getOutputStream());
-        } catch (IOException _) {
+            if (delay.isZero()) {
+                from.getInputStream().transferTo(to.getOutputStream());
+            } else {
+                forwardLate(from, to);
+            }
+        } catch (IOException | InterruptedException _) {
             // One side disconnected, so both are closed.
         } finally {
             closeSocket(from);
             closeSocket(to);
+        }
+    }
+
+    /** Keeps reading while earlier bytes are on their way, so that the delay does not limit the throughput. */
+    private void forwardLate(Socket from, Socket to) throws IOException, InterruptedException {
+        record Packet(byte[] bytes, long dueNanos) {}
+        BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
+        to.setTcpNoDelay(true);
+        Thread.ofVirtual().start(() -> {
+            byte[] buffer = new byte[64 << 10];
+            try {
+                for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
+                    packets.add(new Packet(Arrays.copyOf(buffer, count), System.nanoTime() + delay.toNanos()));
+                }
+            } catch (IOException _) {
+                // The empty packet ends the connection.
+            }
+            packets.add(new Packet(new byte[0], 0));
+        });
+        for (Packet packet = packets.take(); packet.bytes.length > 0; packet = packets.take()) {
+            TimeUnit.NANOSECONDS.sleep(packet.dueNanos - System.nanoTime());
+            to.getOutputStream().write(packet.bytes);
+        }
+    }
+
+    /** Delays each direction of later connections by that much. */
+    public void setDelay(Duration oneWay) {
+        delay = oneWay;
+    }
+
+    /** While the link is down, all connections are reset. */
+    public void setDown(boolean isDown) {
+        down = isDown;
+        if (isDown) {
+            cut();
         }
     }
 

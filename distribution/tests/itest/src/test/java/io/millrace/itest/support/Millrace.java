@@ -78,6 +78,14 @@ public final class Millrace implements AutoCloseable {
         return startRelease(home(), kafka, data, options);
     }
 
+    /** As {@link #startOn}, with options that set {@code listeners}, one of them on that port. */
+    public static Millrace startWithListeners(int kafka, Path data, List<String> options) {
+        int http = freePort();
+        List<String> line = new ArrayList<>(List.of(script().toString(), "start", "--data", data.toString(), "--http", "127.0.0.1:" + http));
+        line.addAll(options);
+        return run(line, data.toAbsolutePath().getParent(), kafka, http).ready();
+    }
+
     /** As {@link #startOn}, of the distribution in that directory. */
     public static Millrace startRelease(Path home, int kafka, Path data, List<String> options) {
         int http = freePort();
