@@ -46,7 +46,7 @@ class DifferentialIT {
     @Tag(Suite.E2E)
     void tieredTopicsGiveTheResultsOfLocalOnes() throws Exception {
         try (S3Server minio = S3Server.minio(directory)) {
-            for (List<Long> seeds : rounds(Seed.count(4), 25)) {
+            for (List<Long> seeds : rounds(Seed.count(4), 50)) {
                 try (TieredRun run = new TieredRun(directory.resolve("millrace-" + seeds.getFirst()), minio, seeds)) {
                     run.run();
                 }

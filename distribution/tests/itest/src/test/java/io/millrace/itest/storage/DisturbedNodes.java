@@ -213,7 +213,9 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
         Map<TopicPartition, Optional<NewPartitionReassignment>> targets = new HashMap<>();
         partitions(admin)
                 .forEach(partition -> targets.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
-        admin.alterPartitionReassignments(targets).all().get();
+        // A busy machine may leave the quorum without a leader for a moment.
+        TopicCheck.eventually(() ->
+                assertThat(admin.alterPartitionReassignments(targets).all()).succeedsWithin(TIMEOUT));
         TopicCheck.eventually(() -> assertThat(states(admin)).allSatisfy(state -> {
             assertThat(state.replicas().stream().map(Node::id)).containsExactlyElementsOf(replicas);
             assertThat(state.isr()).hasSameSizeAs(replicas);
