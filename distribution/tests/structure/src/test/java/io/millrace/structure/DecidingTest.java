@@ -47,7 +47,6 @@ class DecidingTest {
         "io.millrace.broker.mirror.PartitionCopy",
         "io.millrace.broker.mirror.LogComparison",
         "io.millrace.broker.mirror.MirrorChanges",
-        "io.millrace.broker.mirror.Bandwidth",
         "io.millrace.broker.cluster.Founding",
         "io.millrace.broker.cluster.AvailabilityRules",
         "io.millrace.broker.balance.Balancer",
