@@ -108,6 +108,10 @@ final class NodeTiers implements Uploader.Host, RemoteStates {
         return coroutine;
     }
 
+    boolean isIdle() {
+        return coroutines.stream().allMatch(Coroutine::isDone);
+    }
+
     void kill() {
         coroutines.forEach(Coroutine::kill);
     }

@@ -185,7 +185,13 @@ final class SimulatedTier {
     /** Lets the time pass for which late writes are expected and truncated segments are kept. */
     void checkFinalState() {
         audits.forEach(TierAudit::checkFinalState);
-        cluster.runUntil(bucket::isIdle, "no request is under way");
+        // A former leader's upload that spans the skipped time would be later than the sweeper allows for.
+        cluster.runUntil(
+                () -> bucket.isIdle()
+                        && cluster.machines.stream()
+                                .map(machine -> logs.of(machine).tiers)
+                                .allMatch(tiers -> tiers == null || tiers.isIdle()),
+                "no request is under way");
         for (Duration skip : List.of(Duration.ofHours(2), Duration.ofDays(8))) {
             skippedMs += skip.toMillis();
             long until = cluster.scheduler.now() + 500;
