@@ -27,7 +27,9 @@ record Failover(MirrorSync sync, Operation operation, Scope scope) {
         }
         Set<String> topics = scope.select(target.topics(Phase.values()));
         target.enter(topics, Phase.FAILING_OVER, Target.FOLLOWING);
-        Map<TopicPartition, Long> sourceEnds = isRepeated ? Map.of() : askSource(topics);
+        Map<TopicPartition, Long> sourceEnds = sync.lags().lastSourceEnds();
+        Map<TopicPartition, Long> current = isRepeated ? Map.of() : askSource(topics);
+        sourceEnds.putAll(current);
         Findings findings = new Findings();
         Set<String> waiting = promoteSealed(topics, findings);
         for (int polls = 0; !waiting.isEmpty(); polls++) {
@@ -51,7 +53,7 @@ record Failover(MirrorSync sync, Operation operation, Scope scope) {
         if (!isRepeated) {
             findings.notes()
                     .add(
-                            sourceEnds.isEmpty()
+                            current.isEmpty()
                                     ? "the source's end offsets are those of the last contact; it may have more records"
                                     : "the source still responds; stop its producers, whose records are no longer copied");
         }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -21,6 +22,7 @@ final class LagMonitor {
 
     private volatile Map<String, Lag> lags = Map.of();
     private volatile Set<String> unavailable = Set.of();
+    private final Map<TopicPartition, Long> sourceEnds = new ConcurrentHashMap<>();
 
     LagMonitor(Target target, Site local) {
         this.target = target;
@@ -35,6 +37,11 @@ final class LagMonitor {
     /** Whether an end offset of the topic was requested and not received. */
     boolean isUnavailable(String topic) {
         return unavailable.contains(topic);
+    }
+
+    /** Returns the source's end offsets as they were last seen. */
+    Map<TopicPartition, Long> lastSourceEnds() {
+        return new HashMap<>(sourceEnds);
     }
 
     /** Makes every lag unknown. */
@@ -62,6 +69,9 @@ final class LagMonitor {
         Map<TopicPartition, Long> theirs =
                 source.ends(topics.values().stream().flatMap(List::stream).toList(), timeoutMs);
         Map<TopicPartition, Long> ours = local.ends(target.partitions(topics.keySet()), timeoutMs);
+        sourceEnds.putAll(theirs);
+        Set<String> readOnly = target.topics(Target.READ_ONLY);
+        sourceEnds.keySet().removeIf(partition -> !readOnly.contains(partition.topic()));
         Map<String, Lag> measured = new HashMap<>();
         Set<String> missing = new HashSet<>();
         synchronized (this) {

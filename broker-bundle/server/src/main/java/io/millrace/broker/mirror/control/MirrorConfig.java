@@ -122,6 +122,10 @@ final class MirrorConfig {
         return named;
     }
 
+    String schemasTopic() {
+        return schemasTopic;
+    }
+
     boolean selectsGroup(String group) {
         return groups.matches(group) && !excludedGroups.matches(group);
     }

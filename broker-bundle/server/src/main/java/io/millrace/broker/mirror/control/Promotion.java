@@ -13,7 +13,7 @@ final class Promotion {
 
     private Promotion() {}
 
-    /** @param sourceEnds those that are known now */
+    /** @param sourceEnds those that are known besides the leaders' own */
     static Map<String, Object> report(
             Target target,
             Set<String> topics,
@@ -23,7 +23,7 @@ final class Promotion {
         List<Map<String, Object>> rows = new ArrayList<>();
         for (TopicPartition partition : target.partitions(topics)) {
             target.partition(partition).point().ifPresent(point -> {
-                long sourceEnd = sourceEnds.getOrDefault(partition, point.sourceEnd());
+                long sourceEnd = Math.max(sourceEnds.getOrDefault(partition, -1L), point.sourceEnd());
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("topic", partition.topic());
                 row.put("partition", partition.partition());
@@ -51,7 +51,7 @@ final class Promotion {
         for (TopicPartition partition : target.partitions(topics)) {
             target.partition(partition)
                     .point()
-                    .map(point -> sourceEnds.getOrDefault(partition, point.sourceEnd()) - point.offset())
+                    .map(point -> Math.max(sourceEnds.getOrDefault(partition, -1L), point.sourceEnd()) - point.offset())
                     .filter(count -> count > 0)
                     .ifPresent(count -> missing.put(partition, count));
         }

@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
@@ -68,6 +69,9 @@ final class SourceProbe {
                 }
             }
             return Optional.empty();
+        } catch (SocketTimeoutException _) {
+            return Optional.of(address + " does not respond; check the network, that the source is running, and that"
+                    + " this is its Kafka port");
         } catch (IOException | KafkaException e) {
             String reason = e instanceof UnknownHostException ? "unknown host" : e.getMessage();
             return Optional.of(failure.replace("%s", String.valueOf(reason)));

@@ -116,6 +116,9 @@ final class SourceReader {
 
     private Map<String, SourceTopic> topics(Set<String> mirrored, Predicate<String> skipped) {
         Set<String> names = new HashSet<>(await(source.admin().listTopics().names()));
+        if (names.contains(config.schemasTopic()) && !config.selectsTopic(config.schemasTopic())) {
+            findings.notes().add("the source has a schema registry, which is mirrored only with --schemas");
+        }
         names.removeIf(name -> !config.selectsTopic(name));
         names.addAll(config.namedTopics());
         names.addAll(mirrored);

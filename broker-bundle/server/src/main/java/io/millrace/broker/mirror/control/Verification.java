@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Verification {
 
     private static final Duration STALL = Duration.ofSeconds(30);
+    private static final Duration SILENCE = Duration.ofSeconds(2);
     /** Retention may delete the beginning of a partition while it is read. */
     private static final int ATTEMPTS = 3;
 
@@ -137,7 +138,7 @@ final class Verification {
                 .map(MirrorPartition.Point::offset);
         // The order matters on a live source: it can only have grown by the time of a later request.
         long copied = point.orElseGet(() -> ours.all.end(partition));
-        long stable = theirs.committed.end(partition);
+        long stableBefore = theirs.committed.end(partition);
         long sourceEnd = theirs.all.end(partition);
         if (copied > sourceEnd) {
             differences.add("it ends at offset " + copied + " here, but at " + sourceEnd + " at the source");
@@ -155,10 +156,10 @@ final class Verification {
             notCompared.add("partition " + partition + " before offset " + start + ", which one side has deleted");
         }
         long ourStable = ours.committed.end(partition);
-        if (ourStable < Math.min(stable, end) && end == sourceEnd && point.isEmpty()) {
+        if (ourStable < Math.min(stableBefore, end) && end == sourceEnd && point.isEmpty()) {
             differences.add("the transaction at offset " + ourStable + " is open here, but not at the source");
         }
-        long decided = Math.clamp(Math.min(stable, ourStable), start, end);
+        long decided = Math.clamp(Math.min(theirs.committed.end(partition), ourStable), start, end);
         if (decided < end) {
             notCompared.add("the outcome of the transactions of partition " + partition + " from offset " + decided);
         }
@@ -188,10 +189,12 @@ final class Verification {
     private long awaitCopy(TopicPartition partition, Side ours, long offset) {
         long end = ours.all.end(partition);
         long progressAt = System.nanoTime();
+        long silentUntil = progressAt + SILENCE.toNanos();
         while (end < offset
                 && System.nanoTime() - progressAt < STALL.toNanos()
                 && target.partition(partition).stop().isEmpty()) {
-            operation.pause(null);
+            operation.pause(
+                    System.nanoTime() - silentUntil < 0 ? null : "topic " + partition.topic() + " is being copied");
             long next = ours.all.end(partition);
             progressAt = next > end ? System.nanoTime() : progressAt;
             end = next;
