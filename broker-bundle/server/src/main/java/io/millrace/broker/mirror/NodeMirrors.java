@@ -70,7 +70,7 @@ public final class NodeMirrors implements HealthCheck, MeterSource, AutoCloseabl
                 }
                 step();
                 report(problems());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 stale = true;
                 report(List.of(new Finding("mirror", "all", State.FAILED, Worker.describe(e))));
             }

@@ -43,19 +43,22 @@ record SourceLog(
     public RecordCursor.Chunk read(long offset) {
         while (true) {
             FetchResponseData.PartitionData data = fetch(offset, IsolationLevel.READ_COMMITTED);
-            boolean stable = FetchResponse.recordsSize(data) > 0 || offset < data.lastStableOffset();
-            if (!stable) {
-                data = fetch(offset, IsolationLevel.READ_UNCOMMITTED);
-            }
-            MemoryRecords records =
-                    SourceBatches.translate((MemoryRecords) FetchResponse.recordsOrFail(data), producerIdMask);
+            MemoryRecords records = records(data);
             if (records.sizeInBytes() > 0 || offset >= data.highWatermark()) {
                 return new RecordCursor.Chunk(
-                        records, data.abortedTransactions() == null ? List.of() : masked(data), stable);
+                        records, data.abortedTransactions() == null ? List.of() : masked(data), true);
+            }
+            records = records(fetch(offset, IsolationLevel.READ_UNCOMMITTED));
+            if (records.sizeInBytes() > 0 && records.firstBatch().nextOffset() > data.lastStableOffset()) {
+                return new RecordCursor.Chunk(records, List.of(), false);
             }
             // A quota, or a read from a remote tier, yields an empty response that is not the end of the log.
             worker.pause(100);
         }
+    }
+
+    private MemoryRecords records(FetchResponseData.PartitionData data) {
+        return SourceBatches.translate((MemoryRecords) FetchResponse.recordsOrFail(data), producerIdMask);
     }
 
     private List<FetchResponseData.AbortedTransaction> masked(FetchResponseData.PartitionData data) {

@@ -86,7 +86,7 @@ final class SourceMetadata implements AutoCloseable {
                         refresh(connection, node);
                     }
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 worker.pause(problem == null ? 0 : 5 * MIN_INTERVAL_MS);
                 problem = Worker.describe(e);
             }
