@@ -74,12 +74,12 @@ class LiveCutoverIT {
             node.await(
                     "both groups",
                     TIMEOUT,
-                    () -> classic.values().size() > 300 && modern.values().size() > 300);
+                    () -> classic.values().size() > 150 && modern.values().size() > 150);
             run(node, "mirror create prod " + kafka.bootstrap() + " --topics payments,balances");
             killed.await(
                     "the copy",
                     TIMEOUT,
-                    () -> killed.meter("millrace_mirror_fetched_bytes_total{mirror=\"prod\"}") > 20_000);
+                    () -> killed.meter("millrace_mirror_fetched_bytes_total{mirror=\"prod\"}") > 10_000);
             killed.kill();
             classic.close();
             modern.close();

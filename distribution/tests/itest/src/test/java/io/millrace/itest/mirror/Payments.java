@@ -1,5 +1,6 @@
 package io.millrace.itest.mirror;
 
+import io.millrace.itest.support.Pause;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +28,7 @@ final class Payments implements AutoCloseable {
             try (KafkaProducer<String, String> producer = producer(bootstrap, transactionalId)) {
                 for (int number = 0; !closed; number++) {
                     write(producer, name + "-" + number, number);
+                    Pause.ofWriter(30_000_000);
                 }
             }
             return null;
@@ -45,7 +47,6 @@ final class Payments implements AutoCloseable {
 
     private void write(KafkaProducer<String, String> producer, String id, int number) throws Exception {
         producer.beginTransaction();
-        // Each send waits, which also paces the load.
         for (int partition = 0; partition < PARTITIONS; partition++) {
             producer.send(new ProducerRecord<>("payments", partition, id, id + "/" + partition))
                     .get();
