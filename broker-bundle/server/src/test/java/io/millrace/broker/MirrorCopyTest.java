@@ -134,6 +134,23 @@ class MirrorCopyTest {
     }
 
     @Test
+    void aBacklogOfManyResponsesArrivesIntact() throws Exception {
+        single.create("backlog");
+        single.write(
+                "backlog",
+                IntStream.range(0, 48)
+                        .mapToObj(number -> number + "=" + (number + " ").repeat(300_000))
+                        .toArray(String[]::new));
+
+        three.mirror("backlog", single);
+
+        three.awaitCopy("backlog", single);
+        assertThat(three.read("backlog").stream().map(String::hashCode))
+                .hasSize(48)
+                .isEqualTo(single.read("backlog").stream().map(String::hashCode).toList());
+    }
+
+    @Test
     void aGapStopsThePartitionUntilItIsAccepted() throws Exception {
         single.create("gap");
         three.mirror("gap", single);
