@@ -24,7 +24,7 @@ public final class ConnectWorker implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final List<String> FRUGAL = List.of("-Xmx512m");
     /** Those of Kafka's own script. */
-    private static final List<String> USUAL = List.of("-Xms256M", "-Xmx2G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35",
+    public static final List<String> USUAL = List.of("-Xms256M", "-Xmx2G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35",
             "-XX:+ExplicitGCInvokesConcurrent");
 
     private final Process process;
