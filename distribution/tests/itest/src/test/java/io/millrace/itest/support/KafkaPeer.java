@@ -25,15 +25,17 @@ public final class KafkaPeer implements AutoCloseable {
 
     private final Path folder;
     private final int port = Millrace.freePort();
+    private final String classPath;
     private Process process;
 
-    private KafkaPeer(Path folder) {
+    private KafkaPeer(Path folder, String classPath) {
         this.folder = folder;
+        this.classPath = classPath;
     }
 
     /** Formats a folder for a single node. */
     public static KafkaPeer format(Path folder) throws Exception {
-        KafkaPeer peer = new KafkaPeer(Files.createDirectories(folder));
+        KafkaPeer peer = new KafkaPeer(Files.createDirectories(folder), libs());
         int controller = Millrace.freePort();
         Files.writeString(peer.properties(), """
                 process.roles=broker,controller
@@ -64,12 +66,17 @@ public final class KafkaPeer implements AutoCloseable {
 
     /** Formats folders for a cluster whose topics have a replica on every node. The nodes must be started concurrently. */
     public static List<KafkaPeer> formatCluster(Path folder, int size) throws Exception {
+        return formatCluster(folder, size, libs());
+    }
+
+    /** Likewise, for the release on that class path. */
+    public static List<KafkaPeer> formatCluster(Path folder, int size, String classPath) throws Exception {
         List<Integer> controllers = IntStream.range(0, size).mapToObj(_ -> Millrace.freePort()).toList();
         String voters = IntStream.range(0, size).mapToObj(id -> id + "@127.0.0.1:" + controllers.get(id)).collect(Collectors.joining(","));
         String cluster = Uuid.randomUuid().toString();
         List<KafkaPeer> peers = new ArrayList<>();
         for (int id = 0; id < size; id++) {
-            KafkaPeer peer = new KafkaPeer(Files.createDirectories(folder.resolve("node-" + id)));
+            KafkaPeer peer = new KafkaPeer(Files.createDirectories(folder.resolve("node-" + id)), classPath);
             Files.writeString(peer.properties(), """
                     process.roles=broker,controller
                     node.id=%4$d
@@ -82,7 +89,7 @@ public final class KafkaPeer implements AutoCloseable {
                     offsets.topic.num.partitions=1
                     transaction.state.log.num.partitions=1
                     """.formatted(peer.port, controllers.get(id), peer.data(), id, voters, size));
-            Result formatted = tool("kafka.tools.StorageTool", "format", "-t", cluster, "-c", peer.properties().toString());
+            Result formatted = Result.of(LIMIT, command(classPath, "256m", "kafka.tools.StorageTool", "format", "-t", cluster, "-c", peer.properties().toString()), Map.of());
             assertThat(formatted.exitCode()).as("format: %s", formatted.output()).isZero();
             peers.add(peer);
         }
@@ -91,14 +98,18 @@ public final class KafkaPeer implements AutoCloseable {
 
     /** Runs one of Kafka's main classes to its end. */
     public static Result tool(String mainClass, String... arguments) throws IOException, InterruptedException {
-        return Result.of(LIMIT, command("256m", mainClass, arguments), Map.of());
+        return Result.of(LIMIT, command(libs(), "256m", mainClass, arguments), Map.of());
     }
 
-    private static List<String> command(String heap, String mainClass, String... arguments) {
+    private static String libs() {
         Path libs = Path.of(System.getProperty("kafka.peer.libs")).toAbsolutePath().normalize();
         assertThat(libs).as("Kafka's libraries, which distribution/tests/kafka-peer fetches").isDirectory();
+        return libs + "/*";
+    }
+
+    private static List<String> command(String classPath, String heap, String mainClass, String... arguments) {
         List<String> line = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx" + heap, "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", libs + "/*", mainClass));
+                "-XX:+UseSerialGC", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", classPath, mainClass));
         line.addAll(Arrays.asList(arguments));
         return line;
     }
@@ -121,13 +132,13 @@ public final class KafkaPeer implements AutoCloseable {
     }
 
     public void start() throws Exception {
-        fork(command("512m", "kafka.Kafka", properties().toString()));
+        fork(command(classPath, "512m", "kafka.Kafka", properties().toString()));
         awaitListening();
     }
 
     /** As {@link #start}, with one more JVM option. */
     public void startWith(String option) throws Exception {
-        List<String> line = command("512m", "kafka.Kafka", properties().toString());
+        List<String> line = command(classPath, "512m", "kafka.Kafka", properties().toString());
         line.add(1, option);
         fork(line);
         awaitListening();
@@ -143,7 +154,7 @@ public final class KafkaPeer implements AutoCloseable {
     public void forkAsUsual() throws IOException {
         fork(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1G", "-Xms1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
-                System.getProperty("kafka.peer.libs") + "/*", "kafka.Kafka", properties().toString()));
+                classPath, "kafka.Kafka", properties().toString()));
     }
 
     public ProcessHandle handle() {
