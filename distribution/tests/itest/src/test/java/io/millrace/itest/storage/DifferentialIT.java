@@ -54,6 +54,27 @@ class DifferentialIT {
         }
     }
 
+    /** Here the writes go to Kafka, and Millrace mirrors them until a cutover. {@code -Dnodes=3} makes it a cluster. */
+    @Test
+    @Tag(Suite.E2E)
+    void aMirrorGivesTheResultsOfItsSource() throws Exception {
+        for (List<Long> seeds : rounds(Seed.count(2), 10)) {
+            long first = seeds.getFirst();
+            try (KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka-" + first));
+                    DisturbedNodes nodes = new DisturbedNodes(
+                            directory.resolve("millrace-" + first), Integer.getInteger("nodes", 1), first)) {
+                start(kafka);
+                nodes.start();
+                MirroredKafka brokers = new MirroredKafka(new Kafka(kafka), nodes);
+                try (DifferentialRun run = new DifferentialRun(brokers, seeds)) {
+                    run.run();
+                }
+                System.out.printf(
+                        "seeds %d to %d: equal, with %d resyncs%n", first, seeds.getLast(), brokers.resyncs());
+            }
+        }
+    }
+
     /** @param seedsPerRound how many seeds share the brokers and their faults, because a start costs more than a seed */
     private static List<List<Long>> rounds(int count, int seedsPerRound) {
         return LongStream.range(Seed.get(), Seed.get() + count)
@@ -67,7 +88,7 @@ class DifferentialIT {
             long first = seeds.getFirst();
             List<String> expected = onKafka(directory.resolve("kafka-" + first), seeds);
             try (DisturbedNodes millrace = new DisturbedNodes(directory.resolve("millrace-" + first), nodes, first);
-                    DifferentialRun run = new DifferentialRun(millrace, false, seeds)) {
+                    DifferentialRun run = new DifferentialRun(millrace, seeds)) {
                 millrace.start();
                 List<String> seen = run.run();
                 for (int line = 0; line < expected.size(); line++) {
@@ -85,15 +106,24 @@ class DifferentialIT {
 
     private static List<String> onKafka(Path home, List<Long> seeds) throws Exception {
         try (KafkaPeer kafka = KafkaPeer.format(home);
-                DifferentialRun run = new DifferentialRun(new Kafka(kafka), true, seeds)) {
-            kafka.set("log.initial.task.delay.ms", "500");
-            kafka.set("log.retention.check.interval.ms", "500");
-            kafka.start();
+                DifferentialRun run = new DifferentialRun(new Kafka(kafka), seeds)) {
+            start(kafka);
             return run.run();
         }
     }
 
+    private static void start(KafkaPeer kafka) throws Exception {
+        kafka.set("log.initial.task.delay.ms", "500");
+        kafka.set("log.retention.check.interval.ms", "500");
+        kafka.start();
+    }
+
     private record Kafka(KafkaPeer peer) implements DifferentialRun.Brokers {
+
+        @Override
+        public boolean isKafka() {
+            return true;
+        }
 
         @Override
         public String bootstrap() {

@@ -34,6 +34,11 @@ final class DifferentialRun implements AutoCloseable {
 
         String bootstrap();
 
+        /** Whether the clients now talk to Apache Kafka. */
+        default boolean isKafka() {
+            return false;
+        }
+
         /** The directory below which all their logs are. */
         Path directory();
 
@@ -42,6 +47,9 @@ final class DifferentialRun implements AutoCloseable {
 
         /** Runs beside the writes of a phase. */
         default void disturb(int phase) throws Exception {}
+
+        /** Runs when the workloads have been checked, and are idle. */
+        default void afterPhase(List<SeededWorkload> workloads) throws Exception {}
 
         /** Runs the check once with each replica as the leader. */
         default void withEachLeader(Action check) throws Exception {}
@@ -55,14 +63,12 @@ final class DifferentialRun implements AutoCloseable {
     }
 
     private final Brokers brokers;
-    private final boolean isKafka;
     private final List<SeededWorkload> workloads;
     private final ExecutorService executor = Executors.newFixedThreadPool(THREADS + 1);
     private Admin admin;
 
-    DifferentialRun(Brokers brokers, boolean isKafka, List<Long> seeds) {
+    DifferentialRun(Brokers brokers, List<Long> seeds) {
         this.brokers = brokers;
-        this.isKafka = isKafka;
         this.workloads = seeds.stream().map(SeededWorkload::new).toList();
     }
 
@@ -90,6 +96,7 @@ final class DifferentialRun implements AutoCloseable {
             forEach(workload -> workload.run(STEPS_PER_PHASE));
             fault.get();
             check("phase " + phase);
+            brokers.afterPhase(workloads);
         }
         // Kafka has one replica, so this must neither draw numbers nor add to the transcript.
         brokers.withEachLeader(() -> forEach(SeededWorkload::checkRecords));
@@ -101,7 +108,7 @@ final class DifferentialRun implements AutoCloseable {
         check("end");
         // Kafka's cleaner gives up on a log with "Attempt to append to a full time index" if segment.index.bytes
         // shrinks.
-        if (!isKafka) {
+        if (!brokers.isKafka()) {
             forEach(SeededWorkload::compactFully);
             forEach(SeededWorkload::checkRecords);
         }
@@ -116,12 +123,12 @@ final class DifferentialRun implements AutoCloseable {
         }
         admin = WorkloadClients.admin(brokers.bootstrap());
         // A restart makes Kafka forget the producers of old timestamps, and it may then accept batches out of order.
-        int maxInFlight = isKafka ? 1 : 5;
+        int maxInFlight = brokers.isKafka() ? 1 : 5;
         forEach(workload -> workload.connect(brokers.bootstrap(), admin, maxInFlight));
     }
 
     private void check(String when) throws Exception {
-        forEach(workload -> workload.check(when, isKafka));
+        forEach(workload -> workload.check(when, brokers.isKafka()));
     }
 
     /** Adds an empty segment to one topic of each seed, as if compaction had removed billions of records before it. */
@@ -165,7 +172,8 @@ final class DifferentialRun implements AutoCloseable {
                 results.get(i).get();
             } catch (ExecutionException e) {
                 throw new AssertionError(
-                        (isKafka ? "Kafka" : "Millrace") + ", seed " + workloads.get(i).seed + ": " + e.getCause(),
+                        (brokers.isKafka() ? "Kafka" : "Millrace") + ", seed " + workloads.get(i).seed + ": "
+                                + e.getCause(),
                         e.getCause());
             }
         }

@@ -114,6 +114,10 @@ final class DisturbedNodes implements DifferentialRun.Brokers, AutoCloseable {
         return directory.resolve("logs-" + node + "-" + number);
     }
 
+    Millrace running() {
+        return nodes[(stopped + 1) % nodes.length];
+    }
+
     List<Integer> ports() {
         return ports;
     }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -222,13 +223,40 @@ final class SeededWorkload implements AutoCloseable {
                     .run(times, isKafka)
                     .forEach(line -> transcript.add(when + ", " + topic + ": " + line));
         }
+        checkOffsets(admin, groupOffsets);
+    }
+
+    /** Checks the group's offsets in a mirror that has all records. */
+    void checkCopiedOffsets(Admin mirror) throws Exception {
+        checkOffsets(mirror, copiedOffsets(mirror));
+    }
+
+    /** Expects the mirror's offsets from now on. */
+    void adoptCopiedOffsets(Admin mirror) throws Exception {
+        groupOffsets.putAll(copiedOffsets(mirror));
+    }
+
+    /** The group commits arbitrary numbers, and a mirror copies none beyond its records. */
+    private Map<TopicPartition, Long> copiedOffsets(Admin mirror) throws Exception {
+        Map<TopicPartition, Long> copied = new HashMap<>(groupOffsets);
+        for (TopicPartition partition : groupOffsets.keySet()) {
+            long end = mirror.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition)
+                    .get()
+                    .offset();
+            copied.merge(partition, end, Math::min);
+        }
+        return copied;
+    }
+
+    private void checkOffsets(Admin cluster, Map<TopicPartition, Long> expected) throws Exception {
         TopicCheck.eventually(() -> {
             Map<TopicPartition, Long> stored = new HashMap<>();
-            admin.listConsumerGroupOffsets(name)
+            cluster.listConsumerGroupOffsets(name)
                     .partitionsToOffsetAndMetadata()
                     .get()
                     .forEach((partition, offset) -> stored.put(partition, offset.offset()));
-            return assertThat(stored).as("the offsets of group %s", name).isEqualTo(groupOffsets);
+            return assertThat(stored).as("the offsets of group %s", name).isEqualTo(expected);
         });
     }
 

@@ -33,6 +33,10 @@ final class WorkloadClients implements AutoCloseable {
                     Map.of("transactional.id", name + "-" + i, "transaction.timeout.ms", 900_000)));
             transactional.getLast().initTransactions();
         }
+        consumer = consumer(bootstrap, Map.of("max.partition.fetch.bytes", 1 << (12 + random.nextInt(9))));
+    }
+
+    static KafkaConsumer<byte[], byte[]> consumer(String bootstrap, Map<String, Object> more) {
         Map<String, Object> settings = settings(bootstrap);
         settings.putAll(Map.of(
                 "isolation.level",
@@ -44,10 +48,9 @@ final class WorkloadClients implements AutoCloseable {
                 "fetch.max.wait.ms",
                 10,
                 "max.poll.records",
-                100_000,
-                "max.partition.fetch.bytes",
-                1 << (12 + random.nextInt(9))));
-        consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+                100_000));
+        settings.putAll(more);
+        return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
     static Admin admin(String bootstrap) {
