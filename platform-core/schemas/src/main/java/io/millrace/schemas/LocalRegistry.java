@@ -63,12 +63,13 @@ final class LocalRegistry implements AutoCloseable {
                         + TOPIC_SETTING + "=" + topic + " to take over, or set " + TOPIC_SETTING + " to another name";
         Map<String, String> connection = broker.clientSettings("Platform:schemas");
         RegistryStore store = new RegistryStore(
-                new SchemaTopic(topic, connection),
+                new SchemaTopic(topic, connection, access == null ? Optional::empty : () -> broker.topicId(topic)),
                 RegistryStore.Backoff.RANDOM,
                 takeOverAdvice,
                 new SizeLimit(config.getLong(SizeLimit.SETTING)));
         String keysTopic = config.get("schemas.keys.topic");
-        KeyStore keys = new KeyStore(store, keysTopic.isEmpty() ? null : () -> new SchemaTopic(keysTopic, connection));
+        KeyStore keys = new KeyStore(
+                store, keysTopic.isEmpty() ? null : () -> new SchemaTopic(keysTopic, connection, Optional::empty));
         return new LocalRegistry(store, keys, access != null && access.isClosed() ? access : null, broker::clusterId);
     }
 

@@ -111,7 +111,7 @@ public final class RegistryStore implements AutoCloseable {
      * even while the log is unavailable. An old copy is refreshed in the background, so that deletions arrive.
      */
     public <T> Optional<T> find(Function<RegistryState, Optional<T>> query) {
-        Optional<T> known = peek(query);
+        Optional<T> known = findLocally(query);
         if (known.isEmpty()) {
             return read(query);
         }
@@ -124,7 +124,7 @@ public final class RegistryStore implements AutoCloseable {
      * timeout, and until it ends, further calls that find nothing fail at once.
      */
     public <T> Optional<T> findWithin(Duration timeout, Function<RegistryState, Optional<T>> query) {
-        Optional<T> known = peek(query);
+        Optional<T> known = findLocally(query);
         if (known.isPresent()) {
             refreshIfOld();
             return known;
@@ -143,6 +143,11 @@ public final class RegistryStore implements AutoCloseable {
             }
         }
         throw new RegistryException(ErrorCode.STORE_TIMED_OUT, "the schema topic is still being read");
+    }
+
+    /** After a failback, the new log may have another schema under the same id. */
+    private <T> Optional<T> findLocally(Function<RegistryState, Optional<T>> query) {
+        return log.isReplaced() ? Optional.empty() : peek(query);
     }
 
     private void refreshIfOld() {

@@ -23,6 +23,11 @@ public interface SchemaLog extends AutoCloseable {
     /** Passes on the changes since the last call, at least up to every append that returned before this call. */
     void readToEnd(Reader reader);
 
+    /** Whether another log has replaced the one that was last read, as far as this node knows. Does not block. */
+    default boolean isReplaced() {
+        return false;
+    }
+
     /**
      * Creates the log if necessary, and makes this node its only writer. An earlier writer's append is then either
      * readable or will never be.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -56,6 +57,10 @@ public final class SchemaTopic implements SchemaLog {
     private final TableReader schemaReader;
     private final TableReader highestIdReader;
     private final FencedWriter writer;
+    private final Supplier<Optional<String>> topicId;
+
+    /** The topic's id before the last complete read; null if unknown. */
+    private volatile String readTopicId;
 
     /** Used only by the reading thread. */
     private Reader reader;
@@ -64,8 +69,12 @@ public final class SchemaTopic implements SchemaLog {
     /** Used only by the writing thread. */
     private boolean isForBulkWrite;
 
-    /** @param broker the settings with which a Kafka client reaches the broker */
-    public SchemaTopic(String topic, Map<String, String> broker) {
+    /**
+     * @param broker the settings with which a Kafka client reaches the broker
+     * @param topicId returns the topic's current id without blocking; empty if unknown
+     */
+    public SchemaTopic(String topic, Map<String, String> broker, Supplier<Optional<String>> topicId) {
+        this.topicId = topicId;
         connection.putAll(broker);
         connection.putAll(Map.of("client.id", "schema-registry", "enable.metrics.push", false, "metric.reporters", ""));
         connection.putAll(Map.of("default.api.timeout.ms", TIMEOUT_MS, "request.timeout.ms", TIMEOUT_MS / 2));
@@ -98,6 +107,7 @@ public final class SchemaTopic implements SchemaLog {
     @Override
     public void readToEnd(Reader reader) {
         this.reader = reader;
+        String current = topicId.get().orElse(null);
         try {
             if (schemaReader.checkIdentity()) {
                 schemaReader.readToEnd(writer.endOffset());
@@ -108,6 +118,12 @@ public final class SchemaTopic implements SchemaLog {
         } catch (KafkaException e) {
             throw failure("read", e);
         }
+        readTopicId = current;
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return topicId.get().filter(id -> !id.equals(readTopicId)).isPresent();
     }
 
     private static List<Change> decode(RecordCodec codec, ConsumerRecords<byte[], byte[]> records) {
