@@ -7,6 +7,7 @@ import io.millrace.itest.support.DiaryConnectors;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.S3Server;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.itest.support.TopicTail;
 import io.millrace.testing.Suite;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Suite.E2E)
+@SeveralNodes
 @Timeout(900)
 class LostClusterIT {
 

@@ -47,11 +47,10 @@ final class TieredRun implements AutoCloseable {
     void run() throws Exception {
         nodes.start();
         try (Admin admin = WorkloadClients.admin(nodes.bootstrap())) {
-            admin.createTopics(workloads.stream()
-                            .flatMap(workload -> workload.topics().stream())
-                            .toList())
-                    .all()
-                    .get();
+            // One request for all would time out on a slow machine, and its retry would find the topics.
+            for (TieredWorkload workload : workloads) {
+                admin.createTopics(workload.topics()).all().get();
+            }
         }
         forEach(TieredWorkload::awaitTiered);
         List<DifferentialRun.Action> nodeFaults =

@@ -22,6 +22,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 final class TieredWorkload implements AutoCloseable {
 
     private static final List<Long> ODD_TIMESTAMPS = List.of(-1L, 0L, 1L, 1L << 31, 1L << 62, Long.MAX_VALUE - 1);
+    /** The largest segment plus the largest {@code local.retention.bytes}: with less, no segment need be deleted. */
+    private static final int TIERED_BYTES = 9_000;
+
     private static final int TRANSACTIONAL_PRODUCERS = 3;
 
     private static final class Producer {
@@ -56,6 +59,7 @@ final class TieredWorkload implements AutoCloseable {
     private final int oddTimestampPercent;
     private long start;
     private long end;
+    private long writtenBytes;
     private long readFromStore;
     private long retriesFromStore;
 
@@ -118,6 +122,7 @@ final class TieredWorkload implements AutoCloseable {
         producer.sequence += records.length;
         batches.put(end, LogObserver.describe(producer.last.firstBatch()));
         end += records.length;
+        writtenBytes += producer.last.sizeInBytes();
         sendLast(producer);
     }
 
@@ -179,7 +184,11 @@ final class TieredWorkload implements AutoCloseable {
     /** Ends all transactions, and waits until records have left the leader's disk. */
     void awaitTiered() throws Exception {
         transactional.forEach(producer -> endTransaction(producer, random.nextBoolean()));
+        long enough = writtenBytes + TIERED_BYTES;
         write(40, false);
+        while (writtenBytes < enough) {
+            send(idempotent.getLast(), false);
+        }
         transactional.forEach(producer -> endTransaction(producer, random.nextBoolean()));
         TopicCheck.eventually(() -> assertThat(localStart())
                 .as("the local start of %s", tiered.topic)
