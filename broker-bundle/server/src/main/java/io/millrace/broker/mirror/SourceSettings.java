@@ -56,6 +56,10 @@ public final class SourceSettings {
                 .filter(name -> !HIDDEN.contains(name) && !VISIBLE.contains(name))
                 .sorted()
                 .toList();
+        // The rest of a wrapped line looks like a name, and may be a password.
+        require(
+                unknown.stream().allMatch(name -> name.matches("[a-z]+(\\.[a-z0-9]+)*")),
+                "the client settings have a line that is not a setting; end a line that continues with a backslash");
         require(
                 unknown.isEmpty(),
                 "a mirror does not accept the client setting " + String.join(", ", unknown)

@@ -42,6 +42,13 @@ class SourceSettingsTest {
     }
 
     @Test
+    void neverQuotesTheRestOfAWrappedLine() {
+        assertThatThrownBy(() -> SourceSettings.check(with("\"s3cret\";", "")))
+                .hasMessageContaining("backslash")
+                .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
     void rejectsClassesAndFilesByName() {
         for (String name : List.of(
                 "ssl.truststore.location",

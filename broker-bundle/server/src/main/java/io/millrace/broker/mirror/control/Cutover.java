@@ -69,6 +69,7 @@ final class Cutover {
             Set<String> clients = now.clientsSince(earlier == null ? now : earlier);
             if (earlier != null && options.onlyChecks) {
                 clients.forEach(client -> findings.notes().add("at the source, " + client));
+                syncGroups(topics, findings);
                 return refusal(findings);
             }
             boolean isBlocked = !clients.isEmpty() && !options.force;
@@ -116,15 +117,21 @@ final class Cutover {
 
     /** Returns empty if the final offsets cannot be committed just now, as during an election. */
     private Optional<Map<String, Object>> promote(Set<String> topics, Findings findings) {
-        sync.groups()
-                .sync(topics, findings)
-                .forEach(group -> findings.warnings().add(GroupSync.describeActive(group)));
+        syncGroups(topics, findings).forEach(group -> findings.warnings().add(GroupSync.describeActive(group)));
         if (!findings.problems().isEmpty()) {
             return ++failedCommits < MAX_FAILED_COMMITS ? Optional.empty() : Optional.of(refusal(findings));
         }
         operation.checkCanceled();
         target.promote(topics, options.scope.isWhole());
         return Optional.of(report(topics, false, findings));
+    }
+
+    /** A group that keeps other offsets than the source's could skip records, so it prevents the cutover. */
+    private Set<String> syncGroups(Set<String> topics, Findings findings) {
+        Findings offsets = new Findings();
+        Set<String> active = sync.groups().sync(topics, offsets);
+        findings.problems().addAll(offsets.unhealthy());
+        return active;
     }
 
     private Map<String, Object> report(Set<String> topics, boolean isRepeated, Findings findings) {

@@ -88,7 +88,7 @@ record Failover(MirrorSync sync, Operation operation, Scope scope) {
             sync.groups()
                     .sync(sealed, offsets)
                     .forEach(group -> findings.warnings().add(GroupSync.describeActive(group)));
-            findings.warnings().addAll(offsets.problems());
+            findings.warnings().addAll(offsets.unhealthy());
             target.promote(sealed, false);
             waiting.removeAll(sealed);
         }

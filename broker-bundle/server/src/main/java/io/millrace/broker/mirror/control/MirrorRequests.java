@@ -89,6 +89,7 @@ public final class MirrorRequests {
     private static List<MetadataRecord> removal(ClusterImage image, String name) {
         List<MetadataRecord> records = new ArrayList<>(MirrorChanges.delete(image, name));
         records.addAll(AclSync.forget(image, name));
+        records.addAll(StaleReaders.forget(image, name));
         records.add(PublishedFindings.removal(name));
         return records;
     }

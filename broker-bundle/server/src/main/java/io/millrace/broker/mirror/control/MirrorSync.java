@@ -172,6 +172,7 @@ final class MirrorSync implements AutoCloseable {
                             target.topics(Target.READ_ONLY),
                             scope.matcher().negate().or(target.topics(Phase.PROMOTED)::contains));
             found.addAll(read.findings());
+            found.warnings().addAll(new StaleReaders(target, local).warnings());
             if (!closed) {
                 target.plan(config, read.topics().values(), found).forEach(step -> target.apply(step, found));
                 read.acls()

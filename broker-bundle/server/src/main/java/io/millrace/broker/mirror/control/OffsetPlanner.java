@@ -10,8 +10,8 @@ import org.apache.kafka.common.TopicPartition;
  * Decides which group offsets to commit on the target. Pure, and not thread-safe.
  *
  * <p>No offset lies beyond the copied records: after a promotion, that would skip the first new ones. An offset moves
- * back only if it is the one that the mirror copied, because a consumer may have moved to the target already. An
- * instance that lacks this knowledge reports the group instead.
+ * back only if it is the one that the mirror copied, because a consumer may have moved to the target already. Otherwise
+ * the group is a warning, since it may as well have been rewound at the source while this instance did not run.
  */
 final class OffsetPlanner {
 
@@ -42,9 +42,10 @@ final class OffsetPlanner {
             } else if (current < wanted || current > end || current == copies.getOrDefault(partition, -1L)) {
                 commits.put(partition, new OffsetAndMetadata(wanted, theirs.metadata()));
             } else {
-                findings.notes()
+                findings.warnings()
                         .add("group " + group + " is further in topic " + partition.topic()
-                                + " here than at the source, and keeps its offsets; to copy the source's, delete them");
+                                + " here than at the source; delete its offsets here to copy the source's, or exclude"
+                                + " the group to keep them");
             }
         });
         return commits;

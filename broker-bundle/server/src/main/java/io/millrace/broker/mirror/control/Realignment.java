@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /** Makes logs that differ from the source's follow it: after a partition has stopped, or for a failback. */
@@ -68,12 +70,23 @@ final class Realignment {
     Map<String, Object> resync(boolean discards) {
         Set<String> topics = scope.select(target.topics(Phase.MIRRORING));
         SourceState state = sync.follow(scope, new Findings());
+        List<TopicPartition> partitions = discards ? target.partitions(topics) : List.of();
+        Map<TopicPartition, Long> starts = sync.local()
+                .offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED, Site.TIMEOUT_MS);
+        Map<TopicPartition, Long> ends = sync.local().ends(partitions, Site.TIMEOUT_MS);
         for (String name : topics) {
             SourceTopic topic = state.topics().get(name);
             if (topic == null) {
                 findings.problems().add("topic " + name + " cannot be read at the source; see the mirror's status");
             } else if (fits(topic)) {
                 metadata.decide(image -> changes(image, topic, discards));
+            }
+        }
+        for (TopicPartition partition : partitions) {
+            if (changed.contains(partition) && starts.getOrDefault(partition, 0L) < ends.getOrDefault(partition, 0L)) {
+                findings.notes()
+                        .add("partition " + partition + " discarded its offsets " + starts.getOrDefault(partition, 0L)
+                                + " to " + (ends.get(partition) - 1));
             }
         }
         return await(state, topics);
@@ -148,13 +161,27 @@ final class Realignment {
                 describeSetAside(target, partition, findings);
             }
         }
-        sync.groups().lower(_ -> cuts, findings);
+        warnOfUncompared();
+        new StaleReaders(target, sync.local()).rewind(cuts, findings);
         if (cuts.containsKey(new TopicPartition(target.schemasTopic(), 0))) {
-            findings.warnings()
-                    .add("the schema registry has given up schemas; restart the nodes, which still have them");
+            // The registry on each node forgets what it has read only when its topic has another id.
+            metadata.topicId(target.schemasTopic()).ifPresent(metadata.topicChanges()::delete);
+            sync.follow(scope, findings);
         }
         findings.problems().addAll(target.stops(topics));
         return findings.addTo(new HashMap<>(Map.of("topics", rows)));
+    }
+
+    private void warnOfUncompared() {
+        sync.source()
+                .site()
+                .offsets(cuts.keySet(), OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED, Site.TIMEOUT_MS)
+                .forEach((partition, start) -> target.partition(partition)
+                        .setAside()
+                        .filter(aside -> aside.records() > 0 && aside.offset() < start)
+                        .ifPresent(_ -> findings.warnings()
+                                .add("the source has deleted the offsets before " + start + " of partition " + partition
+                                        + ", so set-aside records from there may have reached it")));
     }
 
     private Map<TopicPartition, Long> offsetsAtSource(SourceState state, String group) {

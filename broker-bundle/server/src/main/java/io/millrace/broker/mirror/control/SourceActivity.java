@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -34,15 +35,18 @@ record SourceActivity(
         Map<TopicPartition, Long> ends = source.ends(partitions, Site.TIMEOUT_MS);
         Map<TopicPartition, Long> stable =
                 source.offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED, Site.TIMEOUT_MS);
-        Set<String> transactions = new TreeSet<>();
+        Map<String, String> owners = new TreeMap<>();
         for (TopicPartition partition : partitions) {
             if (!ends.containsKey(partition) || !stable.containsKey(partition)) {
                 throw new SourceConnection.Unavailable("partition " + partition + " is unavailable at the source");
             }
             if (stable.get(partition) < ends.get(partition)) {
-                transactions.add("topic " + partition.topic() + " has an open transaction" + owners(source, partition));
+                owners.merge(
+                        partition.topic(), owners(source, partition), (first, next) -> first.isEmpty() ? next : first);
             }
         }
+        Set<String> transactions = new TreeSet<>();
+        owners.forEach((topic, names) -> transactions.add("topic " + topic + " has an open transaction" + names));
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         Set<String> members = new TreeSet<>();
         source.admin()

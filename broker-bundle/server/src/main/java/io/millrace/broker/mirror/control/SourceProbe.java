@@ -60,7 +60,9 @@ final class SourceProbe {
                             + " has the source's CA, and that its certificate names this host";
             try (Socket socket = protocol.endsWith("SSL") ? encrypt(plain, host) : plain) {
                 failure = address + " does not respond like a Kafka broker with security.protocol=" + protocol
-                        + "; check the port, and pass the TLS settings with --client-config";
+                        + (protocol.endsWith("SSL")
+                                ? "; check the port, and whether it requires a client certificate"
+                                : "; check the port, and pass the TLS settings with --client-config");
                 exchange(socket, ApiKeys.API_VERSIONS, 0, 0);
                 if (!protocol.startsWith("SASL")) {
                     failure = address + " requires a login; pass the SASL settings with --client-config";

@@ -132,7 +132,8 @@ final class SourceReader {
         Map<String, SourceTopic> topics = new TreeMap<>();
         for (String name : new TreeSet<>(names)) {
             String denied = "the source's user lacks a right on topic " + name
-                    + "; grant Read and DescribeConfigs on it, or exclude it";
+                    + "; grant Read and DescribeConfigs on it, or exclude it"
+                    + (mirrored.contains(name) ? " and promote or delete it here" : "");
             try {
                 TopicDescription description = await(descriptions.get(name));
                 // Some brokers report no operations at all if they have no authorizer.

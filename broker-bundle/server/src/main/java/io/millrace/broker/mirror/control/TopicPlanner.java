@@ -60,7 +60,9 @@ record TopicPlanner(String mirror, TopicSettings settings) {
         if (!mark.sourceTopicId().equals(topic.id()) || topic.partitions() < here.partitions()) {
             findings.problems()
                     .add("topic " + topic.name() + " was created again at the source; keep the old records with"
-                            + " failover, follow the new topic with resync, or delete the topic here");
+                            + (topic.partitions() < here.partitions()
+                                    ? " failover, or delete the topic here; it has fewer partitions there, so resync cannot follow it"
+                                    : " failover, follow the new topic with resync, or delete the topic here"));
             return;
         }
         if (topic.partitions() > here.partitions()) {

@@ -83,7 +83,7 @@ class OffsetPlannerTest {
                 consumedHere = source >= consumedHere ? -1 : consumedHere;
                 long offset = round(source, end, true);
                 assertThat(offset).isBetween(Math.max(consumedHere, Math.min(source, end)), end);
-                assertThat(findings.notes().isEmpty()).as("no note").isEqualTo(offset == Math.min(source, end));
+                assertThat(findings.warnings().isEmpty()).as("no warning").isEqualTo(offset == Math.min(source, end));
             }
         }
     }
