@@ -33,6 +33,7 @@ import org.apache.kafka.common.Uuid;
  * @param data the broker's data directory
  * @param offsets the start and end offset of each partition, by its directory
  * @param remotes the remote segments of tiered partitions, by the name of their directory
+ * @param allowsMissing whether remote segments may be missing
  * @param secured whether the node must refuse to start without authentication
  */
 public record RestoreCommand(
@@ -42,6 +43,7 @@ public record RestoreCommand(
         List<Path> logDirs,
         Map<Path, List<Long>> offsets,
         Map<String, RemoteLog> remotes,
+        boolean allowsMissing,
         boolean secured)
         implements Callable<String> {
 
@@ -83,7 +85,7 @@ public record RestoreCommand(
                     .id();
             if (remotes.containsKey(name)) {
                 ReferencedLog remote = ReferencedLog.of(remotes.get(name));
-                remote.copyTo(clusterId);
+                remote.copyTo(clusterId, allowsMissing);
                 RestoredLogs.continueRemote(
                         partition.getKey(),
                         remote.endState(),

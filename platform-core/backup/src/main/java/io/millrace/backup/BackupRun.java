@@ -31,6 +31,7 @@ public final class BackupRun {
 
     private static final int ATTEMPTS = 10;
     private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
+    private static final Duration LISTING_INTERVAL = Duration.ofMinutes(5);
     private static final Duration CONFIRM_INTERVAL = Duration.ofMinutes(1);
     private static final Duration SCHEDULE_KEEP = Duration.ofDays(7);
     /** A sweep reads all generations, so a manual run only sweeps every time while they are few. */
@@ -212,7 +213,7 @@ public final class BackupRun {
     private void continueFrom(Generation generation) throws IOException {
         try {
             Contents previous = repository.contents(generation);
-            if (options.isScheduled() && !sweeps) {
+            if (options.isScheduled() && !sweeps && !isListingDue(generation)) {
                 copy.continueFrom(previous, (_, _) -> true);
             } else {
                 Map<String, Long> sizes = new HashMap<>();
@@ -225,6 +226,12 @@ public final class BackupRun {
             uploads.getLast().checkNotOvertaken();
             options.progress().accept("copying everything again: " + e.getMessage());
         }
+    }
+
+    /** The first scheduled run of each interval checks that the objects which it shares still exist. */
+    private boolean isListingDue(Generation previous) {
+        return previous.confirmed().toEpochMilli() / LISTING_INTERVAL.toMillis()
+                != options.clock().millis() / LISTING_INTERVAL.toMillis();
     }
 
     /** Creates the catalog first, so that objects without one are never mistaken for orphans. */

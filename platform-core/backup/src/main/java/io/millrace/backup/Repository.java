@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -127,21 +129,33 @@ public final class Repository {
     public Catalog verify(RemoteCheck remotes) throws IOException {
         Catalog catalog = catalog();
         Set<String> checked = new HashSet<>();
+        SequencedMap<Generation, DamagedException> damaged = new LinkedHashMap<>();
+        Generation intact = null;
         for (Generation generation : catalog.generations().reversed()) {
             try {
                 verify(generation, remotes, checked);
+                intact = intact == null ? generation : intact;
             } catch (DamagedException e) {
                 if (!hasExpired(generation)) {
-                    throw catalog.generations().size() == 1
-                            ? e
-                            : new IOException("generation " + generation.time() + ": " + e.getMessage(), e);
-                }
-                if (generation.equals(catalog.generations().getLast())) {
+                    damaged.put(generation, e);
+                } else if (generation.equals(catalog.generations().getLast())) {
                     throw new IOException("the backup was replaced while it was verified; run the command again", e);
                 }
             }
         }
-        return catalog;
+        if (damaged.isEmpty()) {
+            return catalog;
+        }
+        DamagedException newest = damaged.firstEntry().getValue();
+        throw catalog.generations().size() == 1
+                ? newest
+                : new IOException(
+                        "generation " + damaged.firstEntry().getKey().time() + ": " + newest.getMessage()
+                                + ". Damaged: "
+                                + damaged.size() + " of "
+                                + catalog.generations().size() + " generations"
+                                + (intact == null ? "" : "; the newest intact one is of " + intact.time()),
+                        newest);
     }
 
     /** Replaces the error about an object that is missing only because its generation has just expired. */
@@ -257,7 +271,8 @@ public final class Repository {
 
     private DamagedException damaged(String key, String content, String problem) {
         return new DamagedException("the backup is damaged: " + location() + "/" + key + " (" + content + ") " + problem
-                + "; use another backup, or delete the file and run 'millrace backup' again");
+                + "; use another backup, or " + (problem.equals("is missing") ? "" : "delete the file and ")
+                + "run 'millrace backup' again");
     }
 
     ObjectStore store() {

@@ -217,6 +217,33 @@ class GenerationsTest {
     }
 
     @Test
+    void aScheduleCopiesLostRecordsAgainWithinFiveMinutes() throws Exception {
+        cluster.append("salary");
+        scheduled("30d");
+        assertThat(store.objects.values().removeIf(bytes -> bytes.length == ModelCluster.batch(0, "salary").length))
+                .isTrue();
+        cluster.pass(Duration.ofMinutes(5));
+        scheduled("30d");
+        assertThat(restoredAt(null)).containsExactly("salary");
+    }
+
+    @Test
+    void verifyNamesTheNewestIntactGeneration() throws Exception {
+        List<Generation> all = new ArrayList<>();
+        for (String value : List.of("first", "second", "third")) {
+            cluster.append(value);
+            cluster.pass(Duration.ofMinutes(1));
+            all.add(manual("30d"));
+        }
+        store.objects.remove(all.get(0).manifest().key());
+        store.objects.remove(all.get(2).manifest().key());
+        assertThatThrownBy(new Repository(store, Optional.empty())::verify)
+                .hasMessageStartingWith("generation " + all.get(2).time())
+                .hasMessageEndingWith("Damaged: 2 of 3 generations; the newest intact one is of "
+                        + all.get(1).time());
+    }
+
+    @Test
     void theNextRunReplacesAnyObjectThatIsLost() throws Exception {
         cluster.append("salary");
         manual(null);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -48,22 +49,31 @@ public record ReferencedLog(ObjectStore store, PartitionKeys keys, Manifest mani
                 index.epochs().stream().collect(Collectors.toMap(EpochStart::epoch, EpochStart::startOffset)));
     }
 
-    /** Gives another cluster its own copy of the objects in the same store, and a manifest. */
-    public void copyTo(String clusterId) throws IOException {
+    /**
+     * Gives another cluster its own copy of the objects in the same store, and a manifest.
+     *
+     * @param allowsMissing whether the manifest may name missing objects, which that cluster then reports
+     */
+    public void copyTo(String clusterId, boolean allowsMissing) throws IOException {
         Map<String, Long> sizes = store.list(keys.prefix()).stream()
                 .collect(Collectors.toMap(ObjectStore.Entry::key, ObjectStore.Entry::size));
+        List<RemoteSegment> whole = new ArrayList<>();
         for (RemoteSegment segment : manifest.segments()) {
-            for (String key : List.of(keys.log(segment), keys.index(segment))) {
-                if (!sizes.containsKey(key)) {
-                    throw missing(key, null);
-                }
-            }
-            if (sizes.get(keys.log(segment)) != segment.bytes()) {
-                throw failure(keys.log(segment), "does not have its " + segment.bytes() + " bytes", null);
+            boolean hasLog = sizes.getOrDefault(keys.log(segment), -1L) == segment.bytes();
+            String key = hasLog ? keys.index(segment) : keys.log(segment);
+            if (hasLog && sizes.containsKey(key)) {
+                whole.add(segment);
+            } else if (!allowsMissing) {
+                throw failure(
+                        key,
+                        (sizes.containsKey(key) ? "does not have its " + segment.bytes() + " bytes" : "is missing")
+                                + "; name a store that has it with --remote-storage, or restore the rest with"
+                                + " --allow-missing-segments",
+                        null);
             }
         }
         PartitionKeys target = new PartitionKeys(clusterId, keys.topicId(), keys.partition());
-        Parallel.forEach(manifest.segments(), segment -> {
+        Parallel.forEach(whole, segment -> {
             store.copy(keys.log(segment), target.log(segment));
             store.copy(keys.index(segment), target.index(segment));
         });

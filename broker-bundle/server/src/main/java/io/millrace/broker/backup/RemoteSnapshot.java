@@ -67,9 +67,12 @@ public record RemoteSnapshot(TieredStorage storage, TopicPartition partition, Pa
             return;
         }
         ObjectStore.Versioned object = storage.store().get(keys.manifest()).orElse(null);
-        Manifest now = object == null ? null : Manifest.decode(keys.manifest(), object.bytes());
-        if (now == null
-                || now.leaderEpoch() != manifest.leaderEpoch()
+        if (object == null) {
+            throw new IOException("the manifest " + keys.manifest() + " of " + partition + " is missing in "
+                    + storage.store().url() + "; correct remote.storage.url, or restore the objects");
+        }
+        Manifest now = Manifest.decode(keys.manifest(), object.bytes());
+        if (now.leaderEpoch() != manifest.leaderEpoch()
                 || now.generation() != manifest.generation()
                 || now.sequence() < manifest.sequence()
                 || now.startOffset() >= manifest.segments().getFirst().endOffset()) {

@@ -6,7 +6,9 @@ import io.millrace.broker.metadata.TieredTopics;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,27 @@ final class ManifestWriter {
     /** Whether this leader knows the stored manifest, because it has written it. */
     boolean owns(int generation) {
         return stored != null && stored.manifest().generation() == generation;
+    }
+
+    /** Gives up a manifest that the store no longer has, so that the next {@link #takeOver} finds out why. */
+    void verify() throws IOException {
+        if (stored != null
+                && host.store()
+                        .get(keys.manifest())
+                        .filter(object -> object.version().equals(stored.version()))
+                        .isEmpty()) {
+            stored = null;
+        }
+    }
+
+    /** Returns an object that the manifest names and the store lacks. */
+    Optional<String> findMissing() throws IOException {
+        Set<String> listed = host.store().list(keys.prefix()).stream()
+                .map(ObjectStore.Entry::key)
+                .collect(Collectors.toSet());
+        return keys.objects(manifest().segments(), manifest().pages()).stream()
+                .filter(key -> !listed.contains(key))
+                .findFirst();
     }
 
     Manifest manifest() {
@@ -91,7 +114,7 @@ final class ManifestWriter {
         host.checkStore();
         List<RemoteSegment> dropped = found.segments()
                 .subList(agreed.segments().size(), found.segments().size());
-        if (!dropped.isEmpty()) {
+        if (!dropped.isEmpty() && found.leaderEpoch() >= host.truncationEpoch(log.topicPartition())) {
             LOG.warn(
                     "{} {}",
                     log.topicPartition(),

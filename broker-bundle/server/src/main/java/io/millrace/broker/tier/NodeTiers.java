@@ -7,6 +7,7 @@ import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.follow.RemoteStates;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.LogTruncation;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.TieredTopics;
 import java.io.IOException;
@@ -41,6 +42,9 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeTiers.class);
     private static final long TICK_MS = 250;
+    /** Once a minute, one partition checks its objects. */
+    private static final long VERIFY_TICKS = 60_000 / TICK_MS;
+
     private static final long DEFAULT_RETENTION_CHECK_MS = 300_000;
     private static final int CONTROL_THREADS = 16;
     private static final int DEFAULT_COPIER_THREADS = 10;
@@ -131,6 +135,13 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
                 deletionRetry.succeeded();
             } else {
                 submit(deletedTopics, () -> sweep(deleted), () -> {});
+            }
+        }
+        if (ticks % VERIFY_TICKS == 0) {
+            List<Uploader> tiered =
+                    uploaders.values().stream().filter(Uploader::isEnabled).toList();
+            if (!tiered.isEmpty()) {
+                tiered.get(Math.floorMod(ticks / VERIFY_TICKS, tiered.size())).verify();
             }
         }
         uploaders.values().forEach(this::wake);
@@ -242,6 +253,11 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
     @Override
     public long retentionBeginsAt() {
         return retentionBeginsAt;
+    }
+
+    @Override
+    public int truncationEpoch(TopicPartition partition) {
+        return LogTruncation.minLeaderEpoch(metadata.image(), partition);
     }
 
     @Override

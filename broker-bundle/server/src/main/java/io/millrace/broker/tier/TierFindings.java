@@ -75,6 +75,9 @@ final class TierFindings {
                                 + " bandwidth to the store, and for an open transaction");
             }
             uploader.truncated().ifPresent(cut -> truncated.put(name, cut.describe()));
+            uploader.missingObject()
+                    .ifPresent(
+                            key -> gaps.put(name, "lacks the object " + key + "; restore it, or delete its records"));
             uploader.gap()
                     .ifPresent(gap -> gaps.put(
                             name,

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -39,6 +40,7 @@ public final class Uploader implements TieredPartition {
     private static final long STABILITY_CHECK_MS = 100;
 
     private static final long BEHIND_MS = TimeUnit.MINUTES.toMillis(10);
+    private static final long LIST_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
 
     /** What an uploader needs from its node. */
     public interface Host {
@@ -52,6 +54,11 @@ public final class Uploader implements TieredPartition {
 
         /** Returns the time before which {@code retention.ms} and {@code retention.bytes} delete nothing. */
         default long retentionBeginsAt() {
+            return 0;
+        }
+
+        /** Returns the leader epoch that began with the last truncation that an operator asked for, or 0. */
+        default int truncationEpoch(TopicPartition partition) {
             return 0;
         }
 
@@ -104,6 +111,9 @@ public final class Uploader implements TieredPartition {
     private volatile Backlog backlog;
     private volatile Seen seen;
     private volatile long dueAt;
+    private volatile boolean verifies;
+    private volatile String missing;
+    private long listAt;
 
     /** @param state what the newest metadata says of the partition; quick */
     public Uploader(PartitionLog local, int leaderEpoch, PartitionKeys keys, Supplier<State> state, Host host) {
@@ -129,12 +139,18 @@ public final class Uploader implements TieredPartition {
         Seen last = seen;
         Upload running = upload;
         return last == null
+                || verifies
                 || now >= dueAt
                 || (running != null && running.result.isDone())
                 || !current.equals(last.state)
                 || log.config() != last.config
                 || LocalTier.of(log).closedEnd() != last.closedEnd
                 || (log.endOffset() != last.endOffset && now >= last.time + GROWTH_CHECK_MS);
+    }
+
+    /** Has the next step check that the store still has the manifest and its objects. Only a reader would notice. */
+    void verify() {
+        verifies = true;
     }
 
     /** Does what is due. Blocks for the store and the disk. A failure is retried by a later step. */
@@ -162,6 +178,11 @@ public final class Uploader implements TieredPartition {
         TierLimits limits = TierLimits.of(now.config);
         boolean enabled = now.state.enabled() && now.config.tiered();
         seen = now;
+        boolean isVerifying = verifies;
+        if (isVerifying) {
+            verifies = false;
+            writer.verify();
+        }
         dueAt = enabled ? local.rollAfter(limits.rollMs(), now.time) : NEVER;
         if (!enabled) {
             backlog = null;
@@ -185,6 +206,10 @@ public final class Uploader implements TieredPartition {
             trim(policy, now.state, requested);
         }
         sweep(limits);
+        if (isVerifying && writer.owns(now.state.generation()) && (missing != null || now.time >= listAt)) {
+            missing = writer.findMissing().orElse(null);
+            listAt = now.time + LIST_INTERVAL_MS;
+        }
     }
 
     private TierPolicy policy(LocalTier local, TierLimits limits) {
@@ -376,6 +401,10 @@ public final class Uploader implements TieredPartition {
 
     Optional<TruncatedSegments> truncated() {
         return sweeper.truncated();
+    }
+
+    Optional<String> missingObject() {
+        return Optional.ofNullable(missing).filter(_ -> isEnabled());
     }
 
     Optional<TierPolicy.Gap> gap() {

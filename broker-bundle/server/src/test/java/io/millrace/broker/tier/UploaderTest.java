@@ -287,6 +287,31 @@ class UploaderTest implements Uploader.Host {
     }
 
     @Test
+    void anIdleLeaderReportsObjectsThatHaveVanished() throws IOException {
+        Uploader uploader = lead(append(log(), 1, 3, 10), 1);
+        settle(uploader);
+        String segment = KEYS.log(stored().segments().getFirst());
+        bucket.delete(segment);
+        uploader.verify();
+        run(uploader, 1_000);
+        assertThat(uploader.problem()).isEmpty();
+        assertThat(uploader.missingObject()).contains(segment);
+
+        bucket.put(segment, new byte[1]);
+        uploader.verify();
+        run(uploader, 1_000);
+        assertThat(uploader.missingObject()).isEmpty();
+
+        bucket.delete(KEYS.manifest());
+        uploader.verify();
+        run(uploader, 1_000);
+
+        assertThat(uploader.problem())
+                .hasValueSatisfying(text -> assertThat(text).contains("manifest is missing"));
+        assertThat(bucket.get(KEYS.manifest())).isEmpty();
+    }
+
+    @Test
     void aDamagedManifestIsReportedAndLeftAsItIs() throws IOException {
         PartitionLog log = append(log(), 1, 3, 10);
         settle(lead(log, 1));

@@ -31,7 +31,10 @@ record RestImport(Rest rest, String id) implements TopicRestore.Destination {
                                     + " release; restore the whole backup with --data instead",
                             e);
                 case 409 -> new IOException(e.getMessage() + "; --as gives the restored topic another name", e);
-                default -> e;
+                default ->
+                    e.getMessage().contains("requires an object store")
+                            ? new IOException(e.getMessage() + ", or add --config remote.storage.enable=false", e)
+                            : e;
             };
         }
     }

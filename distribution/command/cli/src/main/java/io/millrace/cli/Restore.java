@@ -72,6 +72,11 @@ final class Restore implements Callable<Integer> {
     @Option(names = "--node-id", paramLabel = "ID", description = "The id of the node (default: 1).")
     private int nodeId = 1;
 
+    @Option(
+            names = "--allow-missing-segments",
+            description = "Restore although remote segments of tiered topics are lost. The new cluster reports them.")
+    private boolean allowsMissing;
+
     @Mixin
     private RestoreTopic topic;
 
@@ -83,7 +88,9 @@ final class Restore implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        for (String option : topic.isRequested() ? List.of("--log-dirs", "--node-id") : RestoreTopic.OPTIONS) {
+        for (String option : topic.isRequested()
+                ? List.of("--log-dirs", "--node-id", "--allow-missing-segments")
+                : RestoreTopic.OPTIONS) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new ParameterException(
                         spec.commandLine(),
@@ -125,7 +132,14 @@ final class Restore implements Callable<Integer> {
                 .run(
                         manifest,
                         (metadata, used, offsets) -> complete(
-                                target.resolve("broker"), nodeId, metadata, used, offsets, tiered, manifest.secured()));
+                                target.resolve("broker"),
+                                nodeId,
+                                metadata,
+                                used,
+                                offsets,
+                                tiered,
+                                allowsMissing,
+                                manifest.secured()));
         Map<String, Object> fields = Backup.fields(generation);
         fields.put("new_cluster_id", clusterId);
         store.ifPresent(url -> fields.put("remote_storage_url", url));

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code millrace restore --topic}. */
 final class RestoreTopic {
@@ -57,6 +59,9 @@ final class RestoreTopic {
             description = "CA certificate to trust, in PEM format (default: $$MILLRACE_CA).")
     private String authority;
 
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
     boolean isRequested() {
         return topic != null;
     }
@@ -76,7 +81,7 @@ final class RestoreTopic {
         String name = newName == null ? topic : newName;
         Map<String, String> config = new TreeMap<>(original.config());
         String retentionNote = liftRetention(config, name);
-        config.putAll(overrides);
+        config.putAll(Topics.withoutUnits(spec.commandLine(), overrides));
         Map<String, Object> request = new LinkedHashMap<>();
         request.put("topic", name);
         request.put(

@@ -127,6 +127,11 @@ public final class BackupSchedule implements AutoCloseable {
             if (!isStoreChecked && resume()) {
                 return;
             }
+            if (!monitor.state().outcome().repository().isEmpty()
+                    && repository.find().isEmpty()) {
+                throw new IOException("the generations in " + repository.location() + " are gone; restore its objects,"
+                        + " or begin a new backup there with 'millrace backup'");
+            }
             BackupRun.Options options = new BackupRun.Options(
                     settings.keep,
                     true,

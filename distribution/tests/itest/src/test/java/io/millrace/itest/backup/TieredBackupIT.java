@@ -108,12 +108,23 @@ class TieredBackupIT {
         assertThat(fail("backup", "--verify", path("backup"))).contains(name, "is missing");
         assertThat(fail("restore", path("backup"), "--data", path("failed"))).contains(name, "is missing");
         assertThat(directory.resolve("failed")).isEmptyDirectory();
+        succeed("restore", path("backup"), "--data", path("failed"), "--allow-missing-segments");
         assertThat(fail("restore", path("backup"), "--topic", "orders", "--as", "partial", "--url", node.url()))
                 .contains(name, "topic partial is incomplete");
         assertThat(Millrace.command(TIMEOUT, "status", "--url", node.url()).output())
                 .contains("incomplete copy of topic orders");
         Files.move(hidden, pinned.getLast());
-        succeed("restore", path("backup"), "--topic", "orders", "--as", "partial", "--url", node.url());
+        succeed(
+                "restore",
+                path("backup"),
+                "--topic",
+                "orders",
+                "--as",
+                "partial",
+                "--config",
+                "segment.ms=1h",
+                "--url",
+                node.url());
         assertThat(Contents.of(node.bootstrap(), "partial")).isEqualTo(expected);
 
         succeed("backup", path("backup"), "--keep", "0", "--url", node.url());
