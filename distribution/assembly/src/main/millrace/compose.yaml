@@ -1,7 +1,7 @@
 # Three nodes with TLS and authentication on one machine. Run in the directory of an unpacked archive:
 #   docker compose up --wait
 #   docker compose exec millrace-1 millrace status
-# See docs/kubernetes.md.
+# See docs/operate/kubernetes.md.
 name: millrace
 
 x-node: &node

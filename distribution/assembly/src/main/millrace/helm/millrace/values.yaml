@@ -1,4 +1,4 @@
-# See docs/kubernetes.md.
+# See docs/operate/kubernetes.md.
 
 # At least 3. Decommission a node before you lower this number.
 replicas: 3

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the procedures of docs/cluster-recovery.md. */
+/** Tests the procedures of docs/operate/cluster-recovery.md. */
 @Timeout(240)
 class ClusterRecoveryTest {
 

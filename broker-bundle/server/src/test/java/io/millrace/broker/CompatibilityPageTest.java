@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/compatibility.md names every request of Kafka's brokers that is not served, and no other. */
+/** docs/migrate/compatibility.md names every request of Kafka's brokers that is not served, and no other. */
 class CompatibilityPageTest {
 
     private static final Pattern NAME = Pattern.compile("`([A-Z][A-Za-z]+)`");
@@ -36,7 +36,7 @@ class CompatibilityPageTest {
                 unserved.remove(ApiKeys.forId(api.apiKey()).name);
             }
         }
-        String page = Files.readString(Path.of("../../docs/compatibility.md"));
+        String page = Files.readString(Path.of("../../docs/migrate/compatibility.md"));
         Set<String> named = page.substring(page.indexOf("| Requests |")).lines().flatMap(line -> NAME.matcher(line).results()).map(found -> found.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(named).isEqualTo(unserved);

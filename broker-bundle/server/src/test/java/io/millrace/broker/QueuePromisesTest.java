@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The promises of docs/queues.md, with full batches in partitions that three nodes lead. */
+/** The promises of docs/build/queues.md, with full batches in partitions that three nodes lead. */
 @Tag(Suite.SEEDED)
 @Timeout(120)
 class QueuePromisesTest {

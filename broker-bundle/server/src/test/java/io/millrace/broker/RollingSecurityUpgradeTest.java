@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the procedure of docs/security.md that secures an unsecured cluster without downtime. */
+/** Follows the procedure of docs/operate/security.md that secures an unsecured cluster without downtime. */
 @Timeout(240)
 @Tag(Suite.FAULTS)
 class RollingSecurityUpgradeTest {

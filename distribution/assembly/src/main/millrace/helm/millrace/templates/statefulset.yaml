@@ -7,7 +7,7 @@
 {{- $pod := printf "%s-%d" $name $index }}
 {{- range lookup "v1" "Pod" $.Release.Namespace $pod | dig "status" "conditions" list }}
 {{- if and (eq .type "Ready") (eq .status "True") }}
-{{- fail (printf "replicas=%d would remove pod %s, which is still in the cluster; run 'millrace cluster decommission' for its node first (docs/kubernetes.md)" (int $.Values.replicas) $pod) }}
+{{- fail (printf "replicas=%d would remove pod %s, which is still in the cluster; run 'millrace cluster decommission' for its node first (docs/operate/kubernetes.md)" (int $.Values.replicas) $pod) }}
 {{- end }}
 {{- end }}
 {{- end }}

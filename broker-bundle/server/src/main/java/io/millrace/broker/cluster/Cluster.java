@@ -288,7 +288,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(lineage.name())) {
             throw new PeerRejectedException(
                     "cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node "
-                            + hello.node() + " to cluster " + hello.clusterId() + "; see docs/cluster-recovery.md");
+                            + hello.node() + " to cluster " + hello.clusterId() + "; see docs/operate/cluster-recovery.md");
         }
         Optional<String> excluded = exclusion.reason();
         if (excluded.isPresent()) {

@@ -138,7 +138,7 @@ public record ClusterJoin(Lineage lineage, int node, List<String> seeds) {
             throw new IllegalStateException(
                     "cannot join " + address
                             + ": it does not use TLS or is too busy for the handshake, but this node is secured and"
-                            + " requires TLS; secure the cluster first (docs/security.md), or start this node without"
+                            + " requires TLS; secure the cluster first (docs/operate/security.md), or start this node without"
                             + " authentication (listen.protocol=PLAINTEXT)",
                     e);
         } catch (IOException e) {

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** docs/configuration.md has every key there is. {@code -Dmillrace.docs=write} makes it so. */
+/** docs/reference/configuration.md has every key there is. {@code -Dmillrace.docs=write} makes it so. */
 class ConfigurationPageTest {
 
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
-    private static final Path PAGE = ROOT.resolve("docs/configuration.md");
+    private static final Path PAGE = ROOT.resolve("docs/reference/configuration.md");
 
     @ParameterizedTest
     @ValueSource(strings = {"keys", "properties", "foreign"})

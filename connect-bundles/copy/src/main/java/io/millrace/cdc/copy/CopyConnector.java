@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a database: see {@code docs/copy.md}. The runtime's {@code /copies} routes and {@code millrace copy} work with
+ * Copies a database: see {@code docs/build/copy.md}. The runtime's {@code /copies} routes and {@code millrace copy} work with
  * connectors of this class.
  */
 public final class CopyConnector extends SourceConnector {

@@ -51,7 +51,7 @@ final class MirrorSettings {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Any setting of a mirror; see docs/mirrors.md. An empty value restores the default.")
+            description = "Any setting of a mirror; see docs/operate/mirrors.md. An empty value restores the default.")
     private Map<String, String> others = new LinkedHashMap<>();
 
     /** Returns a modifiable request body with the settings that were given. */

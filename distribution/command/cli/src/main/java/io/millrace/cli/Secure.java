@@ -134,7 +134,7 @@ final class Secure implements Callable<Integer> {
                 && NodeConfigDirectory.isLocal(joinAddress.substring(0, Math.max(0, joinAddress.lastIndexOf(':'))))) {
             System.out.println(
                     "First make this node listen on an address that other machines can reach: see 'Several nodes' in"
-                            + " docs/security.md");
+                            + " docs/operate/security.md");
         }
         return 0;
     }

@@ -83,7 +83,7 @@ final class Configuration {
             warnings.add(source + ": " + passedOverAs + ": " + String.join(", ", brokers));
         }
         if (!ignored.isEmpty()) {
-            warnings.add(source + ": these Kafka settings do not apply to Millrace and are ignored (see docs/configuration.md): " + String.join(", ", ignored));
+            warnings.add(source + ": these Kafka settings do not apply to Millrace and are ignored (see docs/reference/configuration.md): " + String.join(", ", ignored));
         }
     }
 

@@ -75,7 +75,7 @@ record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String
             throw new StartFailure(
                     file + ": " + String.join(", ", unsupportedSecurity) + " is not supported, and without it the node"
                             + " would be less secure than the worker; see"
-                            + " docs/on-your-kafka.md for the supported"
+                            + " docs/migrate/on-your-kafka.md for the supported"
                             + " settings");
         }
         try {

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks docs/rest-api.md against the released routes. A route is documented by a table row whose first cell has its
+ * Checks docs/reference/rest-api.md against the released routes. A route is documented by a table row whose first cell has its
  * method and path as code, with a placeholder in braces for each variable segment.
  */
 class RestApiPageTest {
 
-    private static final Path PAGE = Path.of("../../../docs/rest-api.md");
+    private static final Path PAGE = Path.of("../../../docs/reference/rest-api.md");
     private static final Pattern ROUTE = Pattern.compile("`((?:GET|POST|PUT|PATCH|DELETE) /[^`?]*)`");
     private static final Pattern LINKED_PAGE = Pattern.compile("]\\(([\\w-]+\\.md)[#)]");
     private static final Map<Permission, String> PERMISSION_NAMES = Map.of(

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Every setting that docs/configuration.md lists as honoured has a test of its effect in setting-effects.txt. */
+/** Every setting that docs/reference/configuration.md lists as honoured has a test of its effect in setting-effects.txt. */
 class SettingEffectsTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
@@ -38,7 +38,7 @@ class SettingEffectsTest {
 
     @Test
     void everyDocumentedSettingHasARowAndEveryRowASetting() throws IOException {
-        String page = Files.readString(PROJECT.resolve("docs/configuration.md"));
+        String page = Files.readString(PROJECT.resolve("docs/reference/configuration.md"));
         List<String> documented = Stream.concat(
                         documented(page, "keys", "node"), documented(page, "properties", "topic"))
                 .toList();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every Millrace message that docs/troubleshooting.md quotes occurs in the product's sources, so that users who search
+ * Every Millrace message that docs/operate/troubleshooting.md quotes occurs in the product's sources, so that users who search
  * the page for a message find it. The quotes are in the first column of the tables headed "Millrace message".
  */
 class TroubleshootingPageTest {
@@ -34,13 +34,13 @@ class TroubleshootingPageTest {
 
     @Test
     void everyQuotedMessageIsInTheSources() throws IOException {
-        List<String> messages = quotedMessages(Files.readString(PROJECT.resolve("docs/troubleshooting.md")));
+        List<String> messages = quotedMessages(Files.readString(PROJECT.resolve("docs/operate/troubleshooting.md")));
         List<String> sources = productStrings();
 
         assertThat(messages).hasSizeGreaterThan(40);
         assertThat(messages)
                 .filteredOn(message -> sources.stream().noneMatch(strings -> occurs(message, strings)))
-                .as("messages in docs/troubleshooting.md that the product does not have")
+                .as("messages in docs/operate/troubleshooting.md that the product does not have")
                 .isEmpty();
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Captures random MariaDB transactions into PostgreSQL, and from there into a SQLite file and a second MariaDB
  * database, while the node and MariaDB are killed and connections are reset. In the end all four must be equal.
  * {@code -Dmillrace.ledger.mixed=N} sets the number of faults, and {@code -Dseed=} repeats a run. Debezium's connector
- * comes from the user's Maven repository, as docs/capture.md describes.
+ * comes from the user's Maven repository, as docs/build/capture.md describes.
  */
 @Tag(Suite.FAULTS)
 class MixedLedgerIT {

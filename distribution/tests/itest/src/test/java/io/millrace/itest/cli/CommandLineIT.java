@@ -107,7 +107,7 @@ class CommandLineIT {
                     "org.apache.kafka", "connect-file", "4.3.1", Path.of("target", "plugins", "connect-file.jar"));
             Map<String, String> environment = Map.of("localhost:9092", millrace.bootstrap());
             List<PageExample> examples =
-                    new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/command-line.md"))));
+                    new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/reference/command-line.md"))));
             examples.addAll(PageExample.of(EXTRA_EXAMPLES));
             run(examples, repository.environment(), environment);
             assertThat(commands())
@@ -177,7 +177,7 @@ class CommandLineIT {
 
     /** Builds the job class on the page about stream jobs. */
     private void packWordCount() throws IOException {
-        String page = Files.readString(PROJECT.resolve("docs/streams.md"));
+        String page = Files.readString(PROJECT.resolve("docs/build/streams.md"));
         String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL)
                 .matcher(page)
                 .results()

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs each program of docs/clients.md against an unsecured and a secured node. The programs share a topic and a group,
+ * Runs each program of docs/start/clients.md against an unsecured and a secured node. The programs share a topic and a group,
  * so each prints its own record only if the one before it has committed its offset.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -120,7 +120,7 @@ class ClientsPageIT {
     }
 
     private static List<PageBlock> section(String heading) throws IOException {
-        String page = Files.readString(PageFixtures.PROJECT.resolve("docs/clients.md"));
+        String page = Files.readString(PageFixtures.PROJECT.resolve("docs/start/clients.md"));
         int start = page.indexOf("\n## " + heading + "\n");
         return PageBlock.of(page.substring(start, page.indexOf("\n## ", start + 1)));
     }

@@ -84,9 +84,9 @@ class GuidePagesIT {
                     .where("4711", "...")
                     .where("0 bytes of WAL", "... of WAL")
                     .where("56 KiB of WAL for the slot", "... of WAL for the slot...");
-            reader.read("docs/jdbc.md", directory.resolve("shop"), Map.of());
+            reader.read("docs/build/jdbc.md", directory.resolve("shop"), Map.of());
             reader.read(
-                    "docs/capture.md",
+                    "docs/build/capture.md",
                     directory.resolve("shop"),
                     Map.of(
                             "curl -X PUT",
@@ -114,23 +114,23 @@ class GuidePagesIT {
                     .where("127.0.0.1:19092", reader.bootstrap());
             // This page starts the node that the others use.
             reader.read(
-                    "docs/plugin-authors.md",
+                    "docs/build/plugin-authors.md",
                     directory.resolve("authors"),
                     Map.of("export MILLRACE_HOME", MAVEN, "try (PluginTestKit", "# PluginAuthorIT"));
             Path archive =
                     PLUGINS.resolve("debezium-connector-postgres-plugin.tar.gz").toAbsolutePath();
             reader.read(
-                    "docs/plugins.md",
+                    "docs/build/plugins.md",
                     directory.resolve("plugins"),
                     Map.of("millrace plugin install", "cp " + archive + " .\n+"));
-            reader.read("docs/console.md", directory.resolve("console"), Map.of());
-            reader.read("docs/rest-proxy.md", directory.resolve("rest-proxy"), Map.of());
+            reader.read("docs/operate/console.md", directory.resolve("console"), Map.of());
+            reader.read("docs/build/rest-proxy.md", directory.resolve("rest-proxy"), Map.of());
             reader.read(
-                    "docs/rest-api.md",
+                    "docs/reference/rest-api.md",
                     directory.resolve("rest-api"),
                     Map.of("{\"error_code\"", "command curl -s localhost:8083/jobs/wordcount | grep -Fxf $BLOCK"));
             reader.read(
-                    "docs/connectors.md",
+                    "docs/build/connectors.md",
                     directory.resolve("connectors"),
                     Map.of("millrace plugin install", "millrace topic create orders\n+"));
             reader.assertAllExamplesPassed();
@@ -143,7 +143,7 @@ class GuidePagesIT {
                 PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.where("kafka1:9092,kafka2:9092", kafka.bootstrap()).where("kafka1:9092", kafka.bootstrap());
             reader.read(
-                    "docs/on-your-kafka.md",
+                    "docs/migrate/on-your-kafka.md",
                     directory.resolve("on-your-kafka"),
                     Map.of(
                             "millrace start --background --connect-distributed",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the sections of docs/hadoop.md against HDFS, Spark, Flink and Storm. See {@link PageFixtures}. */
+/** Runs the sections of docs/build/hadoop.md against HDFS, Spark, Flink and Storm. See {@link PageFixtures}. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
 class HadoopPageIT {
@@ -116,7 +116,7 @@ class HadoopPageIT {
     }
 
     private void read(String section, Map<String, String> overrides) throws Exception {
-        reader.read("docs/hadoop.md#" + section, directory.resolve("work"), overrides);
+        reader.read("docs/build/hadoop.md#" + section, directory.resolve("work"), overrides);
         reader.assertAllExamplesPassed();
     }
 }

@@ -43,7 +43,7 @@ class OperationsPagesIT {
     void clusterAndUpgradeExamplesRun() throws Exception {
         try (PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.read(
-                    "docs/cluster.md",
+                    "docs/operate/cluster.md",
                     directory.resolve("cluster"),
                     Map.of(
                             "millrace start --join",
@@ -65,7 +65,7 @@ class OperationsPagesIT {
     @Test
     void theBackupCommandsRun() throws Exception {
         try (PageReader reader = new PageReader(directory.resolve("reader"))) {
-            reader.read("docs/backup.md", directory.resolve("backup"), Map.of());
+            reader.read("docs/operate/backup.md", directory.resolve("backup"), Map.of());
             reader.assertAllExamplesPassed();
         }
     }
@@ -74,7 +74,7 @@ class OperationsPagesIT {
     void theTieredStorageExamplesRun() throws Exception {
         try (PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.where("/mnt/archive", directory.resolve("archive").toString());
-            reader.read("docs/tiered-storage.md", directory.resolve("node"), Map.of());
+            reader.read("docs/operate/tiered-storage.md", directory.resolve("node"), Map.of());
             reader.assertAllExamplesPassed();
         }
     }
@@ -88,7 +88,7 @@ class OperationsPagesIT {
                 reader.where(start, start + " --listen localhost:" + Millrace.freePort() + " --http localhost:0");
             }
             reader.read(
-                    "docs/file-backup.md",
+                    "docs/operate/file-backup.md",
                     directory.resolve("backup"),
                     Map.of(
                             "millrace stop\nmkdir",
@@ -117,7 +117,7 @@ class OperationsPagesIT {
             Path node = directory.resolve("node");
             reader.where("/disks/", directory.resolve("disks") + "/");
             reader.read(
-                    "docs/storage.md",
+                    "docs/operate/storage.md",
                     node,
                     Map.of(
                             "log.dirs=",
@@ -134,12 +134,12 @@ class OperationsPagesIT {
                 millrace stop
                 rm -r data etc\
                 """));
-            reader.read("docs/metrics.md", node, Map.of("scrape_configs:", "# MetricsIT"));
+            reader.read("docs/operate/metrics.md", node, Map.of("scrape_configs:", "# MetricsIT"));
             commitTransaction(reader.bootstrap());
-            reader.read("docs/transactions.md", node, Map.of());
-            reader.read("docs/queues.md", node, Map.of("Map<String, Object> settings", "# ShareGroupsTest"));
-            reader.read("docs/configuration.md", node, Map.of());
-            reader.read("docs/limits-and-quotas.md", node, Map.of());
+            reader.read("docs/build/transactions.md", node, Map.of());
+            reader.read("docs/build/queues.md", node, Map.of("Map<String, Object> settings", "# ShareGroupsTest"));
+            reader.read("docs/reference/configuration.md", node, Map.of());
+            reader.read("docs/operate/limits-and-quotas.md", node, Map.of());
             reader.assertAllExamplesPassed();
         }
     }
@@ -164,7 +164,7 @@ class OperationsPagesIT {
                     .where("kafka-acls ...", acls)
                     .where("https://kafka.example.org:8083", "https://localhost:$HTTP_PORT");
             reader.read(
-                    "docs/security.md",
+                    "docs/operate/security.md",
                     directory.resolve("shop"),
                     Map.ofEntries(
                             entry("millrace start --secure --background\n", """
@@ -207,7 +207,7 @@ class OperationsPagesIT {
 
     @Test
     void theChecklistsUnitIsPartOfTheDebianUnit() throws IOException {
-        List<PageBlock> blocks = PageBlock.of(Files.readString(PROJECT.resolve("docs/production.md")));
+        List<PageBlock> blocks = PageBlock.of(Files.readString(PROJECT.resolve("docs/operate/production.md")));
 
         assertThat(blocks).hasSize(1);
         assertThat(Files.readAllLines(PROJECT.resolve("distribution/deb/millrace.service")))

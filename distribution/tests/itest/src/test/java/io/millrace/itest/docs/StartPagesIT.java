@@ -125,9 +125,9 @@ class StartPagesIT {
             reader.with(repository.environment())
                     .with(Map.of("LINES_TO_SEE", "2"))
                     .where("localhost:5432", "localhost:" + postgres.port());
-            reader.read("docs/quickstart.md", directory.resolve("shop"), Map.of());
+            reader.read("docs/start/quickstart.md", directory.resolve("shop"), Map.of());
             reader.read(
-                    "docs/installation.md",
+                    "docs/start/installation.md",
                     directory.resolve("installation"),
                     Map.of(
                             "./mvnw ", "# the build that runs this test",
@@ -145,7 +145,7 @@ class StartPagesIT {
                 PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.where("kafka1:9092", old.bootstrap());
             reader.read(
-                    "docs/migrating.md",
+                    "docs/migrate/migrating.md",
                     directory.resolve("migration"),
                     Map.of("millrace mirror create", OLD_CLUSTER, "millrace mirror cutover", MIRRORED));
             reader.assertAllExamplesPassed();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.COMPAT)
 class TutorialIT {
 
-    private static final String TUTORIAL = "docs/tutorial.md";
+    private static final String TUTORIAL = "docs/start/tutorial.md";
     private static final Duration CATCH_UP = Duration.ofMinutes(3);
     private static final String UNDEFINED_TABLE = "42P01";
 
@@ -51,7 +51,7 @@ class TutorialIT {
     void theWordCountRunsAsItsPageSays() throws Exception {
         try (PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.read(
-                    "docs/streams.md",
+                    "docs/build/streams.md",
                     directory.resolve("streams"),
                     Map.of(
                             "millrace job run", "millrace start --background\n+",

@@ -136,7 +136,7 @@ class MetricsIT {
     @Test
     void whatThePageAlertsOnAndItsDashboardShowsIsThere() throws IOException {
         Path docs = Path.of("..", "..", "..", "docs");
-        String expressions = String.join("\n", alerts(Files.readString(docs.resolve("metrics.md"))));
+        String expressions = String.join("\n", alerts(Files.readString(docs.resolve("operate/metrics.md"))));
         Set<String> there = scrape().keySet().stream().map(name -> name.replaceFirst("\\{.*", "")).collect(Collectors.toSet());
         Set<String> missing = METRIC.matcher(expressions + Files.readString(docs.resolve("grafana-millrace.json"))).results().map(MatchResult::group)
                 // There is no job and no SQL view here.
@@ -154,7 +154,7 @@ class MetricsIT {
     void prometheusTakesThePagesExampleItsAlertsAndWhatItScrapes() throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(programs -> Files.isExecutable(Path.of(programs, "promtool"))),
                 "what the page has for Prometheus is not tested: there is no promtool");
-        String page = Files.readString(Path.of("..", "..", "..", "docs", "metrics.md"));
+        String page = Files.readString(Path.of("..", "..", "..", "docs", "operate/metrics.md"));
         Path example = Files.writeString(folder.resolve("prometheus.yml"),
                 PageBlock.of(page).stream().filter(block -> block.language().equals("yaml")).findFirst().orElseThrow().text());
         Path rules = Files.writeString(folder.resolve("rules.yml"), alerts(page).stream().map(alert -> "  - {alert: one, expr: '" + alert + "'}\n")

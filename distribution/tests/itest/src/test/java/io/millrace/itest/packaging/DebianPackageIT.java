@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installs, upgrades and removes the package from {@code distribution/deb/build} as docs/installation.md describes. */
+/** Installs, upgrades and removes the package from {@code distribution/deb/build} as docs/start/installation.md describes. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
 class DebianPackageIT {
@@ -56,7 +56,7 @@ class DebianPackageIT {
 
     /** Returns the commands of the page's block that starts with the prefix. */
     private static List<String> commandsOfPage(String prefix) throws IOException {
-        return PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "installation.md"))).stream()
+        return PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "start/installation.md"))).stream()
                 .map(PageBlock::text)
                 .filter(block -> block.startsWith(prefix))
                 .findFirst()

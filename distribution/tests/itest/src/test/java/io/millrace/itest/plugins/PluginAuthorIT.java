@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What authors are told to begin with works: what {@code millrace plugin new} writes, its test, and the stream jobs of {@code docs/streams.md}. */
+/** What authors are told to begin with works: what {@code millrace plugin new} writes, its test, and the stream jobs of {@code docs/build/streams.md}. */
 @Tag(Suite.COMPAT)
 class PluginAuthorIT {
 
@@ -116,7 +116,7 @@ class PluginAuthorIT {
 
     /** The class as the page has it, compiled as the page says. */
     private Path compiledFromPage(String name, String bundle) throws IOException {
-        String page = Files.readString(Path.of("..", "..", "..", "docs", "streams.md"));
+        String page = Files.readString(Path.of("..", "..", "..", "docs", "build/streams.md"));
         String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1))
                 .filter(block -> block.contains("class " + name + " ")).findFirst().orElseThrow();
         return compiled(name, source, bundle);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The delivery rules of docs/queues.md, with the stock share consumer. */
+/** The delivery rules of docs/build/queues.md, with the stock share consumer. */
 @Tag(Suite.E2E)
 @Timeout(300)
 class QueueIT {

@@ -65,7 +65,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * SASL/GSSAPI with a real KDC and the settings of docs/security.md. The tests are in one class, because a JVM has only
+ * SASL/GSSAPI with a real KDC and the settings of docs/operate/security.md. The tests are in one class, because a JVM has only
  * one Kerberos configuration.
  */
 @Tag(Suite.COMPAT)
@@ -384,9 +384,9 @@ class KerberosIT {
         kafka.startWith(kdc.jvmOption());
     }
 
-    /** Returns the settings of the block of docs/security.md that starts with a text, for another principal. */
+    /** Returns the settings of the block of docs/operate/security.md that starts with a text, for another principal. */
     private Properties documented(String start, String principal) throws IOException {
-        String block = PageBlock.of(Files.readString(Path.of("../../../docs/security.md"))).stream()
+        String block = PageBlock.of(Files.readString(Path.of("../../../docs/operate/security.md"))).stream()
                 .map(PageBlock::text)
                 .filter(text -> text.startsWith(start))
                 .findFirst()

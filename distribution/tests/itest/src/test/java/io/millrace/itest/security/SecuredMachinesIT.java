@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Creates a secured cluster on several machines by running the commands of docs/security.md on each of them. */
+/** Creates a secured cluster on several machines by running the commands of docs/operate/security.md on each of them. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
 class SecuredMachinesIT {
@@ -67,7 +67,7 @@ class SecuredMachinesIT {
 
     @Test
     void aSecondMachineJoinsWithTheDirectoryCreatedForIt() throws Exception {
-        List<String> blocks = PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "security.md"))).stream()
+        List<String> blocks = PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "operate/security.md"))).stream()
                 .map(PageBlock::text)
                 .toList();
         String[] joining = blocks.stream()
