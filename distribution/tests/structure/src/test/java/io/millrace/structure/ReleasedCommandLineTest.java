@@ -54,7 +54,7 @@ class ReleasedCommandLineTest {
         ReleasedList.of("command-line").assertMatches(lines);
     }
 
-    private static URL demoClasses(String module) throws IOException {
+    static URL demoClasses(String module) throws IOException {
         return Path.of("../../demo", module, "target/classes").toUri().toURL();
     }
 

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +21,10 @@ class RestApiPageTest {
 
     private static final Path PAGE = Path.of("../../../docs/reference/rest-api.md");
     private static final Pattern ROUTE = Pattern.compile("`((?:GET|POST|PUT|PATCH|DELETE) /[^`?]*)`");
-    private static final Pattern LINKED_PAGE = Pattern.compile("]\\(([\\w-]+\\.md)[#)]");
+    /** Routes that only the console, Millrace's own commands and other nodes call. */
+    private static final Pattern PRIVATE = Pattern.compile("[A-Z]+ (/console/data/|/connect-tasks|/backups|/imports"
+            + "|/plugins/files/|/plugins/\\*/follow$|/connectors/\\*/fence$).*|POST /connectors/\\*/tasks");
+
     private static final Map<Permission, String> PERMISSION_NAMES = Map.of(
             Permission.NONE, "none",
             Permission.AUTHENTICATED, "any user",
@@ -33,18 +35,13 @@ class RestApiPageTest {
             Permission.ADMINISTER, "`Alter`");
 
     @Test
-    void everyReleasedRouteIsOnThePageOrOnALinkedOne() throws IOException {
-        Set<String> missing = ReleasedList.of("routes").lines();
-        assertThat(missing).contains("GET /status");
-        missing.removeAll(routesWithLinkedPages(PAGE));
-        assertThat(missing)
-                .as("routes without a row such as | `GET /jobs/{name}` | in rest-api.md or a page that it links to")
-                .isEmpty();
-    }
-
-    @Test
-    void thePageListsOnlyReleasedRoutes() throws IOException {
-        assertThat(rows(PAGE).keySet()).isSubsetOf(ReleasedList.of("routes").lines());
+    void thePageListsExactlyThePublicRoutes() throws IOException {
+        Set<String> routes = ReleasedList.of("routes").lines();
+        routes.removeIf(PRIVATE.asMatchPredicate());
+        assertThat(routes).contains("GET /status", "GET /connectors/*/tasks", "GET /backup-pins");
+        assertThat(rows(PAGE).keySet())
+                .as("routes with a row such as | `GET /jobs/{name}` | in rest-api.md")
+                .containsExactlyInAnyOrderElementsOf(routes);
     }
 
     /** Routes that act as the caller's Kafka client are authorized by the broker, and have no entry of their own. */
@@ -62,22 +59,12 @@ class RestApiPageTest {
     }
 
     @Test
-    void onlyFirstCellsOfThePageAndOfDirectlyLinkedPagesCount(@TempDir Path directory) throws IOException {
+    void onlyTheFirstCellOfARowCounts(@TempDir Path directory) throws IOException {
         Path page = Files.writeString(directory.resolve("page.md"), """
-            `GET /prose`, and [more](linked.md#routes)
+            `GET /prose`
             | `GET /a/{name}`, `PUT /a/{name}/b/{id}` | unlike `GET /description` | none |
             """);
-        Files.writeString(directory.resolve("linked.md"), "| `POST /c` | [far](far.md) |\n");
-        Files.writeString(directory.resolve("far.md"), "| `POST /far` | |\n");
-        assertThat(routesWithLinkedPages(page)).containsExactly("GET /a/*", "POST /c", "PUT /a/*/b/*");
-    }
-
-    private static Set<String> routesWithLinkedPages(Path page) throws IOException {
-        Set<String> routes = new TreeSet<>(rows(page).keySet());
-        for (var link : LINKED_PAGE.matcher(Files.readString(page)).results().toList()) {
-            routes.addAll(rows(page.resolveSibling(link.group(1))).keySet());
-        }
-        return routes;
+        assertThat(rows(page)).containsOnlyKeys("GET /a/*", "PUT /a/*/b/*");
     }
 
     /** Returns the last cell of each route's row, by the route as released-routes.txt spells it. */

@@ -138,7 +138,7 @@ class OperationsPagesIT {
             commitTransaction(reader.bootstrap());
             reader.read("docs/build/transactions.md", node, Map.of());
             reader.read("docs/build/queues.md", node, Map.of("Map<String, Object> settings", "# ShareGroupsTest"));
-            reader.read("docs/reference/configuration.md", node, Map.of());
+            reader.read("docs/operate/configuration.md", node, Map.of());
             reader.read("docs/operate/limits-and-quotas.md", node, Map.of());
             reader.assertAllExamplesPassed();
         }
