@@ -6,6 +6,10 @@ const NUMBERS = ['int2', 'int4', 'int8', 'numeric', 'float4', 'float8'];
 export class Result {
   /** Whether the rows are changes, whose first column is + or -. */
   isLive = false;
+  /** Whether the statement has ended. */
+  isComplete = false;
+  /** Whether there were more rows than a result keeps. */
+  isTruncated = false;
   #columns;
   #rows = [];
   /** For a subscription, each distinct row with the number of its copies. */
@@ -21,6 +25,10 @@ export class Result {
   }
 
   add(row) {
+    if (this.isLive ? this.#copies >= MAX_ROWS && row[0] !== '-' : this.#rows.length >= MAX_ROWS) {
+      this.isTruncated = true;
+      return;
+    }
     if (!this.isLive) {
       this.#rows.push(row);
       return;
@@ -47,9 +55,5 @@ export class Result {
         .sort((a, b) => a.reduce((order, value, i) => order || compare(value, b[i], i), 0));
     }
     return this.#rows;
-  }
-
-  get isFull() {
-    return (this.isLive ? this.#copies : this.#rows.length) >= MAX_ROWS;
   }
 }
