@@ -21,32 +21,36 @@ import java.util.concurrent.Future;
  */
 final class BareDisk {
 
-    private static final int BATCH_BYTES = 64 * 1024;
+    static final String NAME = "bare disk";
+
     private static final int BATCHES_IN_FLIGHT = 5;
 
     private BareDisk() {}
 
     /** Returns the rate in records of the given size, each written once per replica. */
-    static BrokerLoad.Rate measure(Path directory, int replicas, int recordBytes, Duration duration) throws Exception {
+    static BrokerLoad.Rate measure(Path directory, int replicas, int recordBytes, int batchBytes, Duration duration)
+            throws Exception {
+        int batchRecords = PreparedProducer.fullBatch(new byte[recordBytes], batchBytes).length;
         int files = BrokerLoad.PARTITIONS * replicas;
         long startCpu = cpuNanos();
         long start = System.nanoTime();
-        Callable<Long> writer = () -> append(Files.createTempFile(directory, "replica", ".log"), start, duration);
+        Callable<Long> writer =
+                () -> append(Files.createTempFile(directory, "replica", ".log"), batchBytes, start, duration);
         long bytes = 0;
         try (ExecutorService threads = Executors.newFixedThreadPool(files)) {
             for (Future<Long> written : threads.invokeAll(Collections.nCopies(files, writer))) {
                 bytes += written.get();
             }
         }
-        double records = (double) bytes / replicas / recordBytes;
+        double records = (double) bytes / replicas / batchBytes * batchRecords;
         return new BrokerLoad.Rate(
                 records * 1e9 / (System.nanoTime() - start), (cpuNanos() - startCpu) / 1e3 / records, 0);
     }
 
-    private static long append(Path file, long start, Duration duration) throws IOException {
-        byte[] random = new byte[BATCH_BYTES];
+    private static long append(Path file, int batchBytes, long start, Duration duration) throws IOException {
+        byte[] random = new byte[batchBytes];
         new Random(1).nextBytes(random);
-        ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES).put(random);
+        ByteBuffer batch = ByteBuffer.allocateDirect(batchBytes).put(random);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             while (System.nanoTime() - start < duration.toNanos()) {
                 for (int i = 0; i < BATCHES_IN_FLIGHT; i++) {

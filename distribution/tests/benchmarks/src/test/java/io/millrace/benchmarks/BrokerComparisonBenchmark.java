@@ -7,6 +7,7 @@ import io.millrace.itest.support.OperatorActions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -19,42 +20,64 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares throughput, latency, CPU time and memory with Apache Kafka, on one node and on three. Both systems run
  * throughout and take turns under load.
  *
- * <p>{@code -Dmillrace.broker.only=REGEX} selects workloads by name. {@code -Dmillrace.broker.seconds} and
- * {@code -Dmillrace.broker.warm.up.seconds} set the length of each measurement and of each workload's warm-up.
+ * <p>{@code -Dmillrace.broker.only=REGEX} selects workloads by name. {@code -Dmillrace.broker.seconds} sets the length
+ * of each measurement, and {@code -Dmillrace.broker.warm.up.seconds} the limit of each workload's warm-up.
  */
 @Timeout(3_600)
 class BrokerComparisonBenchmark {
 
     private static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
     private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("millrace.broker.seconds", 5));
-    private static final Duration WARM_UP =
-            Duration.ofSeconds(Integer.getInteger("millrace.broker.warm.up.seconds", 15));
+    private static final Duration MAX_WARM_UP =
+            Duration.ofSeconds(Integer.getInteger("millrace.broker.warm.up.seconds", 60));
+    /** A system is warm when this many runs in a row were not clearly faster than its best run before. */
+    private static final int STABLE_RUNS = 2;
+
+    private static final double CLEARLY_FASTER = 1.05;
     private static final Pattern ONLY = Pattern.compile(System.getProperty("millrace.broker.only", ""));
     private static final int SMALL = 100;
     private static final int LARGE = 1_024;
+    private static final int DEFAULT_BATCH = 16 * 1024;
+    private static final int LARGE_BATCH = 64 * 1024;
     private static final Map<String, String> LARGE_BATCHES =
-            Map.of("acks", "all", "batch.size", "65536", "linger.ms", "10");
+            Map.of("acks", "all", "batch.size", Integer.toString(LARGE_BATCH), "linger.ms", "10");
+    private static final String DEFAULTS = "defaults";
     private static final String MEMORY = "peak resident memory, MB";
 
-    /** Runs once and reports its figures. */
     private interface Measurement {
 
-        void run(BrokerLoad load, Report report) throws Exception;
+        /** Runs once, reports its figures, and returns how many records it handled per second. */
+        double run(BrokerLoad load, Report report) throws Exception;
     }
 
     private interface Report {
 
         void add(String unit, double value);
 
-        default void add(BrokerLoad.Rate rate) {
+        default double add(BrokerLoad.Rate rate) {
             add("records/s", rate.recordsPerSecond());
             add("broker CPU, us/record", rate.brokerCpu());
             add("client CPU, us/record", rate.clientCpu());
+            return rate.recordsPerSecond();
         }
     }
 
-    /** @param diskBound whether the same writes are also measured without a broker */
-    private record Workload(String name, boolean diskBound, Measurement measurement) {}
+    private record Batches(int recordBytes, int batchBytes) {}
+
+    /**
+     * @param allDurabilities whether each system also runs with the other's default durability
+     * @param onBareDisk the writes that are also measured without a broker, or null
+     */
+    private record Workload(String name, Measurement measurement, boolean allDurabilities, Batches onBareDisk) {
+
+        Workload(String name, Measurement measurement) {
+            this(name, measurement, false, null);
+        }
+
+        Workload withAllDurabilities() {
+            return new Workload(name, measurement, true, onBareDisk);
+        }
+    }
 
     @TempDir
     private Path directory;
@@ -73,9 +96,16 @@ class BrokerComparisonBenchmark {
         compare(
                 1,
                 List.of(
-                        produce("100 B, acks=all, defaults", 1, SMALL, Map.of()),
-                        produce("1 KB, acks=all, 64 KB batches", 1, LARGE, LARGE_BATCHES),
-                        new Workload("1 KB, consume", false, (load, report) -> report.add(load.consume(LARGE))),
+                        produce("100 B, acks=all, 16 KB batches", 1, SMALL, Map.of())
+                                .withAllDurabilities(),
+                        produce("1 KB, acks=all, 16 KB batches", 1, LARGE, Map.of()),
+                        produce("1 KB, acks=all, 64 KB batches", 1, LARGE, LARGE_BATCHES)
+                                .withAllDurabilities(),
+                        prepared("100 B, prepared 16 KB batches", SMALL, DEFAULT_BATCH)
+                                .withAllDurabilities(),
+                        prepared("1 KB, prepared 64 KB batches", LARGE, LARGE_BATCH)
+                                .withAllDurabilities(),
+                        new Workload("1 KB, consume", (load, report) -> report.add(load.consume(LARGE))),
                         latency()));
     }
 
@@ -89,6 +119,7 @@ class BrokerComparisonBenchmark {
                         produce("100 B, acks=all, 8 KB batches", 1, SMALL, linkedIn("all")),
                         produce("100 B, acks=all, 64 KB batches", 1, SMALL, LARGE_BATCHES),
                         produce("1 KB, acks=all, 64 KB batches", 1, LARGE, LARGE_BATCHES),
+                        prepared("1 KB, prepared 64 KB batches", LARGE, LARGE_BATCH),
                         latency()));
     }
 
@@ -96,11 +127,8 @@ class BrokerComparisonBenchmark {
     void oneNodeOverTls() throws Exception {
         ComparedTls tls = ComparedTls.create(directory);
         List<Workload> workloads = List.of(
-                new Workload(
-                        "TLS, 1 KB, acks=all, 64 KB batches",
-                        false,
-                        (load, report) -> report.add(load.produce(1, LARGE, LARGE_BATCHES))),
-                new Workload("TLS, 1 KB, consume", false, (load, report) -> report.add(load.consume(LARGE))));
+                produce("TLS, 1 KB, acks=all, 64 KB batches", 1, LARGE, LARGE_BATCHES),
+                new Workload("TLS, 1 KB, consume", (load, report) -> report.add(load.consume(LARGE))));
         try (ComparedCluster ours = ComparedCluster.millrace(directory.resolve("millrace"), tls);
                 ComparedCluster kafka = ComparedCluster.kafka(directory.resolve("kafka"), tls)) {
             compare(1, List.of(ours, kafka), workloads);
@@ -118,15 +146,23 @@ class BrokerComparisonBenchmark {
     }
 
     private static Workload produce(String name, int producers, int bytes, Map<String, String> settings) {
+        return new Workload(name, (load, report) -> report.add(load.produce(producers, bytes, settings)));
+    }
+
+    private static Workload prepared(String name, int bytes, int batchBytes) {
         return new Workload(
-                name, bytes == LARGE, (load, report) -> report.add(load.produce(producers, bytes, settings)));
+                name,
+                (load, report) -> report.add(load.producePrepared(bytes, batchBytes)),
+                false,
+                new Batches(bytes, batchBytes));
     }
 
     private static Workload latency() {
-        return new Workload("100 B, acks=all, one at a time", false, (load, report) -> {
+        return new Workload("100 B, acks=all, one at a time", (load, report) -> {
             double[] millis = load.latencies(SMALL);
             report.add("median, ms", millis[millis.length / 2]);
             report.add("p99, ms", millis[millis.length * 99 / 100]);
+            return 1e3 / millis[millis.length / 2];
         });
     }
 
@@ -143,19 +179,16 @@ class BrokerComparisonBenchmark {
                 .toList();
         for (Workload workload : workloads) {
             for (ComparedCluster system : systems) {
-                workload.measurement().run(new BrokerLoad(system, WARM_UP), (_, _) -> {});
+                warmUp(workload, system);
             }
         }
         for (int round = 0; round < ROUNDS; round++) {
             for (Workload workload : workloads) {
                 for (ComparedCluster system : round % 2 == 0 ? systems : systems.reversed()) {
-                    workload.measurement().run(new BrokerLoad(system, MEASURED), report(workload, system.name()));
+                    measure(workload, system);
                 }
-                if (workload.diskBound()) {
-                    Path files = Files.createDirectory(directory.resolve("bare"));
-                    report(workload, "bare disk").add(BareDisk.measure(files, nodes, LARGE, MEASURED));
-                    OperatorActions.delete(files);
-                    assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
+                if (workload.onBareDisk() != null) {
+                    measureBareDisk(workload, nodes);
                 }
             }
         }
@@ -164,7 +197,49 @@ class BrokerComparisonBenchmark {
         comparison.print();
     }
 
-    private Report report(Workload workload, String system) {
-        return (unit, value) -> comparison.add(workload.name() + ": " + unit, system, value);
+    private static void warmUp(Workload workload, ComparedCluster system) throws Exception {
+        long start = System.nanoTime();
+        double best = 0;
+        int stableRuns = 0;
+        while (stableRuns < STABLE_RUNS && System.nanoTime() - start < MAX_WARM_UP.toNanos()) {
+            BrokerLoad load = new BrokerLoad(system, system.defaultDurability(), MEASURED);
+            double rate = workload.measurement().run(load, (_, _) -> {});
+            stableRuns = rate > best * CLEARLY_FASTER ? 0 : stableRuns + 1;
+            best = Math.max(best, rate);
+        }
+        if (stableRuns < STABLE_RUNS) {
+            System.out.println("RESULT " + workload.name() + ": " + system.name() + " was not stable after warm-up");
+        }
+    }
+
+    /** The run with a system's default durability counts in two rows. */
+    private void measure(Workload workload, ComparedCluster system) throws Exception {
+        for (Durability durability : Durability.values()) {
+            List<String> rows = new ArrayList<>();
+            if (durability == system.defaultDurability()) {
+                rows.add(DEFAULTS);
+            }
+            if (workload.allDurabilities()) {
+                rows.add(durability.row());
+            }
+            if (!rows.isEmpty()) {
+                BrokerLoad load = new BrokerLoad(system, durability, MEASURED);
+                workload.measurement().run(load, report(workload, rows, system.name()));
+            }
+        }
+    }
+
+    private void measureBareDisk(Workload workload, int replicas) throws Exception {
+        Path files = Files.createDirectory(directory.resolve("bare"));
+        Batches batches = workload.onBareDisk();
+        report(workload, List.of(DEFAULTS), BareDisk.NAME)
+                .add(BareDisk.measure(files, replicas, batches.recordBytes(), batches.batchBytes(), MEASURED));
+        OperatorActions.delete(files);
+        assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
+    }
+
+    private Report report(Workload workload, List<String> rows, String system) {
+        return (unit, value) ->
+                rows.forEach(row -> comparison.add(workload.name() + ", " + row + ": " + unit, system, value));
     }
 }

@@ -20,7 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The nodes of Millrace or of Apache Kafka in a comparison, each with its default settings and JVM options. Only deleted files go at once. */
 final class ComparedCluster implements AutoCloseable {
@@ -136,13 +138,44 @@ final class ComparedCluster implements AutoCloseable {
         return nodes.get(addresses.indexOf("127.0.0.1:" + node.port()));
     }
 
+    int size() {
+        return nodes.size();
+    }
+
+    Durability defaultDurability() {
+        return name.equals(MILLRACE) ? Durability.FSYNC : Durability.PAGE_CACHE;
+    }
+
     /** Creates a topic with a replica on every node. */
     String createTopic(int partitions) throws ExecutionException, InterruptedException {
+        return createTopic(partitions, defaultDurability());
+    }
+
+    String createTopic(int partitions, Durability durability) throws ExecutionException, InterruptedException {
         String topic = "load" + topics++;
-        NewTopic spec = new NewTopic(topic, partitions, (short) nodes.size())
-                .configs(Map.of("min.insync.replicas", Integer.toString(Math.min(2, nodes.size()))));
+        Map<String, String> settings = new HashMap<>();
+        settings.put("min.insync.replicas", Integer.toString(Math.min(2, nodes.size())));
+        if (durability != defaultDurability()) {
+            settings.putAll(
+                    durability == Durability.FSYNC ? Map.of("flush.messages", "1") : Map.of("write.caching", "true"));
+        }
+        NewTopic spec = new NewTopic(topic, partitions, (short) nodes.size()).configs(settings);
         admin.createTopics(Set.of(spec)).all().get();
         return topic;
+    }
+
+    /** Waits until the node that answers knows the topic. */
+    TopicDescription describe(String topic) throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return admin.describeTopics(Set.of(topic)).allTopicNames().get().get(topic);
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                    throw e;
+                }
+                Pause.aMoment();
+            }
+        }
     }
 
     /** Returns when the files are gone, so that freeing their blocks does not disturb the next measurement. */

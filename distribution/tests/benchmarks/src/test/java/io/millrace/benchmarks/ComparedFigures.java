@@ -37,13 +37,17 @@ final class ComparedFigures {
         figures.forEach((figure, systems) -> {
             StringBuilder line = new StringBuilder("RESULT ").append(figure);
             systems.forEach((system, values) -> line.append(" | " + system + " " + summary(values)));
-            System.out.println(line.append(" | ratio ").append(summary(ratios(systems))));
+            line.append(" | ratio ").append(summary(ratios(systems, baseline)));
+            if (systems.containsKey(BareDisk.NAME) && median(systems.get(BareDisk.NAME)) > 0) {
+                line.append(" | ratio to the bare disk ").append(summary(ratios(systems, BareDisk.NAME)));
+            }
+            System.out.println(line);
         });
     }
 
-    private List<Double> ratios(Map<String, List<Double>> systems) {
+    private List<Double> ratios(Map<String, List<Double>> systems, String other) {
         List<Double> ours = systems.get(measured);
-        List<Double> theirs = systems.get(baseline);
+        List<Double> theirs = systems.get(other);
         return IntStream.range(0, ours.size())
                 .mapToObj(round -> ours.get(round) / theirs.get(round))
                 .toList();
