@@ -1,4 +1,4 @@
-/** A line chart of the last few minutes of some metrics. */
+/** A line chart of some metrics over time. */
 
 import {html} from './lib/lit-html/lit-html.js';
 import {ref} from './lib/lit-html/directives/ref.js';
@@ -6,6 +6,8 @@ import uPlot from './lib/uplot/dist/uPlot.esm.js';
 
 const MAX_POINTS = 300;
 const HEIGHT = 150;
+/** The shortest span of the time axis. */
+const MIN_SECONDS = 60;
 /** Axis steps for counts, which have no fractions. */
 const INTEGER_STEPS = Array.from({length: 13}, (_, power) => [1, 2, 5].map(step => step * 10 ** power)).flat();
 
@@ -38,8 +40,15 @@ export class Chart {
     this.#plot?.setData(this.#data);
   }
 
-  draw() {
-    const last = this.#names.map((name, i) => {
+  /** Replaces the points. A null is a gap. */
+  set(timesMs, ...series) {
+    this.#data = [timesMs.map(ms => ms / 1000), ...series];
+    this.#plot?.setData(this.#data);
+  }
+
+  /** @param {string} [current] is shown instead of the last point's value */
+  draw(current) {
+    const last = current ?? this.#names.map((name, i) => {
       const value = this.#data[i + 1].at(-1);
       return html`<span class="line${i}">${this.#names.length > 1 ? `${name} ` : ''}${value === undefined || value === null ? '–' : this.#format(value)}</span>`;
     });
@@ -55,9 +64,11 @@ export class Chart {
     const axis = {stroke: () => colour('--faint'), grid: {stroke: () => colour('--line'), width: 1}, ticks: {show: false}, font: '11px system-ui'};
     this.#plot = new uPlot({
       width: Math.max(120, element.clientWidth), height: HEIGHT, legend: {show: false}, cursor: {show: false},
-      scales: {y: {range: (_, __, top) => [0, top > 0 ? top * 1.15 : 1]}},
-      axes: [{...axis, space: 90, size: 24, incrs: [1, 5, 15, 60, 300], values: (_, ticks) => ticks.map(tick => new Date(tick * 1000).toLocaleTimeString())}, {...axis, size: 56, ...this.#isInteger && {incrs: INTEGER_STEPS}, values: (_, ticks) => ticks.map(this.#format)}],
-      series: [{}, ...this.#names.map((_, i) => ({stroke: () => colour(i ? '--second' : '--accent'), width: 2, points: {show: false}}))],
+      scales: {x: {range: (_, __, last) => last === null ? [null, null] : [Math.min(this.#data[0][0], this.#data[0].at(-1) - MIN_SECONDS), this.#data[0].at(-1)]},
+        y: {range: (_, __, top) => [0, top > 0 ? top * 1.15 : 1]}},
+      axes: [{...axis, space: 90, size: 24, incrs: [1, 5, 15, 30, 60, 300, 600, 1200, 1800], values: (_, ticks) => ticks.map(tick => new Date(tick * 1000).toLocaleTimeString())}, {...axis, size: 56, ...this.#isInteger && {incrs: INTEGER_STEPS}, values: (_, ticks) => ticks.map(this.#format)}],
+      series: [{}, ...this.#names.map((_, i) => ({stroke: () => colour(i ? '--second' : '--accent'), fill: i ? undefined : () => `color-mix(in srgb, ${colour('--accent')} 12%, transparent)`,
+        width: 2, points: {show: false}}))],
     }, this.#data, element);
     this.#resizeObserver.observe(element);
   }

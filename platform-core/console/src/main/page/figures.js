@@ -20,7 +20,7 @@ export function size(bytes) {
 }
 
 export function rate(perSecond) {
-  return perSecond === undefined ? '–' : `${perSecond < 10 && perSecond > 0 ? perSecond.toFixed(1) : count(perSecond)}/s`;
+  return perSecond === undefined || perSecond === null ? '–' : `${perSecond < 10 && perSecond > 0 ? perSecond.toFixed(1) : count(perSecond)}/s`;
 }
 
 /** Formats local time with milliseconds, and with the date unless it is today. */
@@ -44,6 +44,11 @@ export function duration(ms) {
   const [length, unit] = units[first];
   const rest = units[first + 1] ? Math.floor(seconds % length / units[first + 1][0]) : 0;
   return `${Math.floor(seconds / length)} ${unit}${rest ? ` ${rest} ${units[first + 1][1]}` : ''}`;
+}
+
+/** Formats a delay. A fraction is kept below ten seconds, so that only an object that has caught up shows 0. */
+export function seconds(value) {
+  return value === null ? '–' : value >= 600 ? duration(value * 1000) : `${value < 10 ? Math.ceil(value * 10) / 10 : Math.round(value)} s`;
 }
 
 /** Computes the rates of counters over a sliding window of a few seconds. */

@@ -7,6 +7,7 @@ import {unreachableSince} from './platform.js';
 export class View {
   #isOpen = true;
   #timers = new Set();
+  #cleanups = [];
   #hasLoaded = false;
   /** The last error of each poll and of the last action, so that one success does not hide another's failure. */
   #errors = new Map();
@@ -61,6 +62,11 @@ export class View {
   close() {
     this.#isOpen = false;
     this.#timers.forEach(clearTimeout);
+    this.#cleanups.forEach(cleanup => cleanup());
+  }
+
+  onClose(cleanup) {
+    this.#cleanups.push(cleanup);
   }
 
   /** Renders the error or loading message. Renders nothing while the node is unreachable, which the banner reports. */
