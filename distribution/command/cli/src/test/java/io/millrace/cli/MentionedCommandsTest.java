@@ -45,6 +45,7 @@ class MentionedCommandsTest {
             "--kafka-streams",
             "--postgres",
             "--nodes",
+            "--rate",
             "--seconds",
             "--kill");
 
