@@ -45,27 +45,17 @@ class OperationsPagesIT {
             reader.read(
                     "docs/operate/cluster.md",
                     directory.resolve("cluster"),
-                    Map.of(
-                            "millrace start --join",
-                            "# ContainersIT",
-                            "listen=",
-                            SETTINGS,
-                            "kafka-topics ",
-                            "millrace topic create orders\n+"));
+                    Map.of("millrace start --join", "# ContainersIT", "listen=", SETTINGS));
+            reader.read(
+                    "docs/operate/balancing.md",
+                    directory.resolve("cluster"),
+                    Map.of("kafka-topics ", "millrace topic create orders\n+"));
             reader.read(
                     "docs/upgrade.md",
                     directory.resolve("cluster"),
                     Map.of(
                             "kafka-features ",
                             "bash $BLOCK | grep 'millrace.metadata.version.*FinalizedVersionLevel: 4'"));
-            reader.assertAllExamplesPassed();
-        }
-    }
-
-    @Test
-    void theBackupCommandsRun() throws Exception {
-        try (PageReader reader = new PageReader(directory.resolve("reader"))) {
-            reader.read("docs/operate/backup.md", directory.resolve("backup"), Map.of());
             reader.assertAllExamplesPassed();
         }
     }
@@ -79,7 +69,7 @@ class OperationsPagesIT {
         }
     }
 
-    /** Writes a record after each backup, and checks that each restore has exactly the records before that one. */
+    /** Writes a record after each copy of the files, and checks that no restore has it. */
     @Test
     void backupsRestoreANodeAndACluster() throws Exception {
         try (PageReader reader = new PageReader(directory.resolve("reader"))) {
@@ -88,21 +78,17 @@ class OperationsPagesIT {
                 reader.where(start, start + " --listen localhost:" + Millrace.freePort() + " --http localhost:0");
             }
             reader.read(
-                    "docs/operate/file-backup.md",
+                    "docs/operate/backup.md",
                     directory.resolve("backup"),
                     Map.of(
-                            "millrace stop\nmkdir",
-                            "millrace produce orders lost\n+",
-                            STOP_ALL + "tar",
-                            AWAIT_REPLICAS + "+",
+                            "mkdir replaced &&",
+                            "millrace start --background\nmillrace produce orders lost\nmillrace stop\n+",
                             "millrace stop\ntar -czf one-node",
-                            AWAIT_REPLICAS + "millrace produce orders second\n+",
-                            STOP_ALL + "mkdir replaced-cluster",
-                            "millrace produce orders lost\n+",
+                            AWAIT_REPLICAS + "millrace produce orders third\n+",
                             STOP_ALL + "mkdir replaced-all",
-                            AWAIT_REPLICAS + expectRecords("orders", "first") + "+",
-                            "millrace consume orders --json",
-                            AWAIT_REPLICAS + "bash -e $BLOCK\n" + expectRecords("orders-restored", "first second")));
+                            "millrace produce orders lost\n+",
+                            "millrace cluster elect",
+                            "bash -e $BLOCK\n" + AWAIT_REPLICAS + expectRecords("orders", "first second third")));
             reader.assertAllExamplesPassed();
         }
     }
