@@ -26,6 +26,7 @@ import io.millrace.kernel.http.ScatterGather;
 import io.millrace.kernel.http.SchemasListener;
 import io.millrace.kernel.http.WorkerRest;
 import io.millrace.kernel.metrics.Metrics;
+import io.millrace.kernel.pipeline.PipelineResource;
 import io.millrace.kernel.plugin.HotDeploy;
 import io.millrace.kernel.plugin.LivePlugins;
 import io.millrace.kernel.plugin.PluginRules;
@@ -84,6 +85,7 @@ public final class Activator implements BundleActivator {
     private LivePlugins plugins;
     private HotDeploy deploy;
     private StatusResource status;
+    private PipelineResource pipeline;
     private Metrics metrics;
     private ExecutorService restorer;
     private Dictionary<String, Object> address;
@@ -125,6 +127,8 @@ public final class Activator implements BundleActivator {
         context.registerService(new String[] {PluginManager.class.getName(), HealthCheck.class.getName()}, plugins, address);
         context.registerService(HttpResource.class, status, address);
         context.registerService(HttpResource.class, new ProbesResource(context, http::isComplete), address);
+        pipeline = new PipelineResource(context, http.neighbours());
+        context.registerService(HttpResource.class, pipeline, address);
         context.registerService(OtherNodes.class, new ScatterGather(http.neighbours()), null);
         context.registerService(HttpResource.class, new PluginsResource(plugins, plugins.retired(), folder.resolve("uploads"),
                 config.data().resolve("dumps"), limits.packedBytes()), address);
@@ -203,6 +207,7 @@ public final class Activator implements BundleActivator {
         restorer.shutdown();
         restorer.awaitTermination(RESTORE_END_SECONDS, TimeUnit.SECONDS);
         status.close();
+        pipeline.close();
         metrics.close();
     }
 

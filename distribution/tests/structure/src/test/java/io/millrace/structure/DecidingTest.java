@@ -80,6 +80,8 @@ class DecidingTest {
         "io.millrace.kernel.backup.ScheduleState",
         "io.millrace.kernel.archive.EntryName",
         "io.millrace.kernel.jmx.Rate",
+        "io.millrace.kernel.pipeline.FlowGraph",
+        "io.millrace.kernel.pipeline.Tracks",
         "io.millrace.kernel.plugin.RollingUpdate",
         "io.millrace.kernel.session.Sessions",
         "io.millrace.remote.group.GroupLeader",
