@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import io.millrace.cli.record.Printable;
+import io.millrace.cli.status.PipelineSummary;
 import io.millrace.cli.status.StatusSummary;
 import io.millrace.launcher.Instance;
 import java.io.IOException;
@@ -12,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", mixinStandardHelpOptions = true, description = "Show problems, nodes, connectors, jobs and plugins.", exitCodeListHeading = "Exit code:%n",
+@Command(name = "status", mixinStandardHelpOptions = true, description = "Show problems with their fixes, nodes, and how far each source, view, sink, connector and job is behind.", exitCodeListHeading = "Exit code:%n",
         exitCodeList = {"0:running and healthy", "1:not running or not reachable", "2:invalid usage",
             Status.TROUBLED + ":running, but a component is DEGRADED or FAILED; the first lines show the cause"})
 final class Status implements Callable<Integer> {
@@ -26,12 +28,12 @@ final class Status implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = {"-a", "--all", "--verbose"}, description = "Show every health check, plugin and bundle.")
+    @Option(names = {"-a", "--all", "--verbose"}, description = "Show every health check, plugin and bundle, and the parts of each object.")
     private boolean all;
 
     @Override
     public Integer call() throws IOException {
-        Object status = target.rest().get("/status");
+        Object status = StatusRequest.send(target.rest());
         if (output.isJson()) {
             output.printJson(status);
         } else if (!all && status instanceof Map<?, ?> fields) {
@@ -44,7 +46,8 @@ final class Status implements Callable<Integer> {
                 System.out.println("Millrace is running as process " + instance.pid() + ", Kafka protocol on " + instance.listen() + ", REST on "
                         + Instance.url(instance.http()) + ", data in " + target.target().data());
             }
-            print("", status);
+            print("", StatusRequest.withoutPipeline(status));
+            new PipelineSummary(StatusRequest.pipeline(status)).tableWithParts().forEach(line -> System.out.println(Printable.of(line)));
         }
         return status instanceof Map<?, ?> fields && TROUBLES.contains(String.valueOf(fields.get("state"))) ? TROUBLED : 0;
     }

@@ -80,7 +80,7 @@ final class LiveView {
                 text.append(String.format(Locale.ROOT, "  counted   orders %,d  (+%d/s)   lag %d%n", counted, Math.round((counted - lastCounted) / seconds), written - counted));
                 lastCounted = counted;
             }
-            text.append("  parts    ").append(parts()).append('\n');
+            text.append("  pipeline").append(parts()).append('\n');
             if (swaps > 0) {
                 text.append("  swaps     ").append(swaps).append(" of the JDBC sink bundle\n");
             }
@@ -116,12 +116,11 @@ final class LiveView {
     private String parts() throws InterruptedException {
         StringBuilder text = new StringBuilder();
         try {
-            rest.get("/connectors?expand=status").properties().forEach(connector -> {
-                JsonNode tasks = connector.getValue().path("status").path("tasks");
-                text.append("  ").append(connector.getKey()).append(' ').append(tasks.isEmpty() ? "no task" : tasks.path(0).path("state").asText());
-            });
-            for (JsonNode job : rest.get("/jobs")) {
-                text.append("  ").append(job.path("name").asText()).append(' ').append(job.path("state").asText());
+            for (JsonNode object : rest.get("/pipeline").path("objects")) {
+                if (!object.hasNonNull("part_of")) {
+                    text.append("  ").append(object.path("kind").asText()).append(' ').append(object.path("name").asText())
+                            .append(' ').append(object.path("state").asText());
+                }
             }
         } catch (IOException e) {
             text.append("  REST: ").append(e.getMessage());

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Summarizes the response of {@code GET /status} on one screen. Problems come first and are never truncated.
+ * Summarizes the response of {@code GET /status}, with that of {@code GET /pipeline} as a field, on one screen.
+ * Problems come first and are never truncated.
  * Everything else is truncated to 24 lines of 100 columns.
  */
 public final class StatusSummary {
@@ -24,14 +25,22 @@ public final class StatusSummary {
     private static final List<String> WORST_FIRST = List.of("FAILED", "DEGRADED", "STARTING");
     private static final Set<String> PROBLEMS = Set.of("FAILED", "DEGRADED");
     private static final int MAX_LAGGING = 5;
+    private static final int MIN_OBJECTS = 8;
+    /** For the table's first and last line, the plugins, a note and the last line. */
+    private static final int RESERVED_LINES = 6;
 
     private final Map<?, ?> status;
+    private final PipelineSummary pipeline;
     private final List<Map<?, ?>> checks;
     private final List<String> lines = new ArrayList<>();
 
     private StatusSummary(Map<?, ?> status) {
         this.status = status;
-        this.checks = objects(status.get("health"));
+        this.pipeline = new PipelineSummary(status.get("pipeline"));
+        this.checks = objects(status.get("health")).stream()
+                .flatMap(check -> pipeline.restate(check).stream())
+                .distinct()
+                .toList();
     }
 
     /** @param data the node's data directory; null if it is not on this machine */
@@ -48,6 +57,7 @@ public final class StatusSummary {
 
     private void addProblems() {
         lines.add("state: " + status.get("state"));
+        lines.addAll(pipeline.problems());
         checks.stream()
                 .filter(check -> PROBLEMS.contains(text(check, "state")))
                 .sorted(Comparator.comparingInt(check -> WORST_FIRST.indexOf(text(check, "state"))))
@@ -137,7 +147,8 @@ public final class StatusSummary {
     }
 
     private void addWorkloads() {
-        for (String kind : List.of("connector", "job", "plugin")) {
+        lines.addAll(pipeline.table(Math.max(MIN_OBJECTS, LINES - height(lines) - RESERVED_LINES)));
+        for (String kind : pipeline.isEmpty() ? List.of("connector", "job", "plugin") : List.of("plugin")) {
             List<String> names = checks.stream()
                     .filter(check -> text(check, "kind").equals(kind))
                     .map(check -> text(check, "name"))
@@ -188,7 +199,7 @@ public final class StatusSummary {
         return start + "see --all";
     }
 
-    private static String formatDuration(Duration time) {
+    static String formatDuration(Duration time) {
         return time.toDays() > 0
                 ? time.toDays() + " d " + time.toHoursPart() + " h"
                 : time.toHours() > 0
@@ -196,11 +207,11 @@ public final class StatusSummary {
                         : time.toMinutes() > 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";
     }
 
-    private static String text(Map<?, ?> fields, String name) {
+    static String text(Map<?, ?> fields, String name) {
         return Objects.toString(fields.get(name), "");
     }
 
-    private static List<Map<?, ?>> objects(Object list) {
+    static List<Map<?, ?>> objects(Object list) {
         return list instanceof List<?> items
                 ? items.stream()
                         .filter(Map.class::isInstance)

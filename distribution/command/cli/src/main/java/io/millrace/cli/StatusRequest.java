@@ -1,0 +1,45 @@
+package io.millrace.cli;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads a node's status, and adds the cluster's pipeline to it as a field. */
+final class StatusRequest {
+
+    private static final String PIPELINE = "pipeline";
+    private static final int NOT_FOUND = 404;
+
+    private StatusRequest() {}
+
+    static Object send(Rest node) throws IOException {
+        Object status = node.get("/status");
+        if (!(status instanceof Map<?, ?> fields)) {
+            return status;
+        }
+        Map<Object, Object> all = new LinkedHashMap<>(fields);
+        try {
+            all.put(PIPELINE, node.get("/pipeline"));
+        } catch (IOException e) {
+            // A node of an earlier release has no such route.
+            if (!(e instanceof Rest.Refusal refusal && refusal.status() == NOT_FOUND)) {
+                all.put(PIPELINE, Map.of("objects", List.of(), "incomplete", List.of(String.valueOf(e.getMessage()))));
+            }
+        }
+        return all;
+    }
+
+    static Object pipeline(Object status) {
+        return status instanceof Map<?, ?> fields ? fields.get(PIPELINE) : null;
+    }
+
+    static Object withoutPipeline(Object status) {
+        if (!(status instanceof Map<?, ?> fields)) {
+            return status;
+        }
+        Map<Object, Object> rest = new LinkedHashMap<>(fields);
+        rest.remove(PIPELINE);
+        return rest;
+    }
+}
