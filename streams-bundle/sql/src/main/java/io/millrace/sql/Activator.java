@@ -2,6 +2,7 @@ package io.millrace.sql;
 
 import io.millrace.api.capture.CaptureOwner;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineReporter;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.sql.backend.SqlService;
 import io.millrace.sql.endpoint.SqlEndpoints;
@@ -23,6 +24,7 @@ public final class Activator implements BundleActivator {
         context.registerService(FlowHost.class, service, null);
         context.registerService(CaptureOwner.class, service, null);
         context.registerService(HealthCheck.class, service, null);
+        context.registerService(PipelineReporter.class, service, null);
         context.registerService(MeterSource.class, service, null);
     }
 

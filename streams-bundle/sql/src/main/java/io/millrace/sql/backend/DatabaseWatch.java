@@ -1,6 +1,7 @@
 package io.millrace.sql.backend;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.health.PipelineObject.Problem;
 import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.database.Database;
 import io.millrace.sql.database.SinkDatabase;
@@ -10,12 +11,14 @@ import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.platform.LocalRest;
+import io.millrace.sql.platform.Node;
 import io.millrace.sql.source.SourceServer;
 import io.millrace.sql.source.SourceTable;
 import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,16 +34,29 @@ final class DatabaseWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseWatch.class);
     /** A single check can fail because a connector is restarting or moving. */
     private static final int MAX_FAILURES = 2;
+    /** A source that has caught up passes a mark in much less. */
+    private static final Duration MARK_GRACE = Duration.ofSeconds(1);
 
     private final Resources resources;
     private final LocalRest rest;
     private final SinkVerifier verifier;
     /** By the id of the source or sink. */
-    private final Map<String, Optional<String>> observations = new ConcurrentHashMap<>();
-    /** By the id of the source. */
-    private final Map<String, Optional<String>> blockingLocks = new ConcurrentHashMap<>();
-    /** Consecutive failed checks, by the same id. */
-    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+    private final Map<String, Watch> watches = new ConcurrentHashMap<>();
+
+    /** @param name the address, and for a sink its table */
+    record Endpoint(String product, String address, String name) {}
+
+    /** What the checks have found. The monitor's thread writes it. */
+    private static final class Watch {
+        final SourceDelay delay = new SourceDelay(System.nanoTime());
+        volatile Endpoint endpoint;
+        volatile Optional<Problem> observation = Optional.empty();
+        volatile Optional<String> blockingLock = Optional.empty();
+        /** Of the last check that failed. */
+        volatile String error;
+        /** Consecutive failed checks. */
+        volatile int failures;
+    }
 
     DatabaseWatch(Resources resources) {
         this.resources = resources;
@@ -48,56 +64,123 @@ final class DatabaseWatch implements AutoCloseable {
         this.verifier = new SinkVerifier(resources);
     }
 
+    private Watch watch(CatalogEntry entry) {
+        return watches.computeIfAbsent(entry.id(), _ -> new Watch());
+    }
+
     /** Keeps the last result if the database does not answer. */
     void check(CatalogEntry entry) {
+        Watch watch = watch(entry);
         try {
             rest.get("connectors", entry.workerName(), "config").ifPresent(config -> {
                 if (entry.kind() == ObjectKind.SOURCE) {
-                    Optional<String> denial = new SourceRights(resources).enforce(entry, config);
-                    observations.put(entry.id(), denial);
-                    if (denial.isEmpty()) {
-                        configure(entry, Map.of());
-                    }
+                    checkSource(entry, config, watch);
                 } else {
-                    observations.put(entry.id(), checkSink(entry, config));
+                    SinkDatabase target = SinkDatabase.ofConnector(config, resources::resolve);
+                    watch.endpoint =
+                            endpoint(target.database(), " " + new RelationName(target.schema(), target.table()));
+                    watch.observation = checkSink(entry, config, target);
                 }
             });
-            failures.remove(entry.id());
+            watch.failures = 0;
         } catch (SqlException e) {
-            if (failures.merge(entry.id(), 1, Integer::sum) == MAX_FAILURES) {
-                LOG.warn("cannot check the database of {}: {}", entry.describe(), Secrets.mask(e.getMessage()));
+            watch.delay.missed();
+            watch.error = Secrets.mask(e.getMessage());
+            watch.failures = Math.min(MAX_FAILURES, watch.failures + 1);
+        }
+    }
+
+    private static Endpoint endpoint(Database database, String suffix) {
+        return new Endpoint(database.product(), database.toString(), database + suffix);
+    }
+
+    Optional<Endpoint> endpoint(CatalogEntry entry) {
+        return Optional.ofNullable(watch(entry).endpoint);
+    }
+
+    Diagnosis diagnosis(CatalogEntry entry) {
+        return new Diagnosis(
+                entry,
+                endpoint(entry)
+                        .map(found -> found.product() + " at " + found.address())
+                        .orElse("its database"));
+    }
+
+    /** Returns why the checks fail. A connector that is idle, or has an older connection, does not report this. */
+    Optional<Problem> failure(CatalogEntry entry, boolean connectorFails) {
+        Watch watch = watch(entry);
+        return watch.failures >= (connectorFails ? 1 : MAX_FAILURES)
+                ? Optional.of(diagnosis(entry).ofCheck(watch.error))
+                : Optional.empty();
+    }
+
+    private void checkSource(CatalogEntry source, JsonNode config, Watch watch) {
+        Database database =
+                Database.parse(resources.resolve(config.path("database.url").asText()));
+        watch.endpoint = endpoint(database, "");
+        watch.observation =
+                new SourceRights(resources).enforce(source, config).map(text -> Diagnosis.parse(true, text, ""));
+        if (watch.observation.isPresent()) {
+            watch.delay.missed();
+            return;
+        }
+        try (SourceServer server = database.asSource()) {
+            configure(source, config, server, Map.of());
+            if (source.isPaused()) {
+                watch.delay.missed();
+            } else {
+                long now = System.nanoTime();
+                watch.delay.marked(server.mark(), now);
             }
         }
     }
 
-    /** A connector that is idle, or has an older connection, does not report this. */
-    boolean isUnchecked(CatalogEntry entry) {
-        return failures.getOrDefault(entry.id(), 0) >= MAX_FAILURES;
+    /** Returns how far a source is behind its database. Waits briefly for the mark of the last check. */
+    Duration delay(CatalogEntry source) {
+        SourceDelay delay = watch(source).delay;
+        while (!delay.at(position(source), System.nanoTime()).isZero()
+                && delay.isWithin(MARK_GRACE, System.nanoTime())) {
+            Node.pause(20);
+        }
+        return delay.at(position(source), System.nanoTime());
+    }
+
+    /** Returns the position in the database's log up to which the source has all of its tables; -1 during a snapshot. */
+    private long position(CatalogEntry source) {
+        return resources.log.sync().last(source.id()) instanceof EpochRecord.Commit last
+                        && SourceTables.members(source).keySet().stream()
+                                .flatMap(topic -> resources.tables.find(topic).stream())
+                                .map(SourceTable::phase)
+                                .allMatch(phase ->
+                                        phase == SourceTable.Phase.CURRENT || phase == SourceTable.Phase.STOPPED)
+                ? last.position()
+                : -1;
     }
 
     /** Changes the settings of a source's connector. Its tables are brought up to date, because each change validates them. */
     void configure(CatalogEntry source, Map<String, String> wanted) {
-        JsonNode config = resources.connectorConfig(source);
+        try (SourceServer server = resources.connect(source)) {
+            configure(source, resources.connectorConfig(source), server, wanted);
+        }
+    }
+
+    private void configure(CatalogEntry source, JsonNode config, SourceServer server, Map<String, String> wanted) {
         Set<String> topics = SourceTables.members(source).keySet();
         Map<String, SourceTable> tables = new LinkedHashMap<>();
         topics.forEach(topic -> resources.tables.find(topic).ifPresent(table -> tables.put(topic, table)));
         Map<String, String> changes = new HashMap<>(wanted);
-        try (SourceServer server = resources.connect(source)) {
-            // Shows that the database still accepts connections.
-            server.fingerprint(List.of());
-            blockingLocks.put(
-                    source.id(),
-                    tables.values().stream().anyMatch(SourceTable::isChanging)
-                            ? server.blockingLock(tables.values())
-                            : Optional.empty());
-            Map<String, RelationName> captured = SourceSession.captured(tables);
-            // A change restarts the task, which would repeat a snapshot.
-            if (tables.size() == topics.size()
-                    && !captured.isEmpty()
-                    && captured.keySet().stream()
-                            .allMatch(topic -> tables.get(topic).phase() == SourceTable.Phase.CURRENT)) {
-                changes.putAll(server.selection(source.resource(), captured));
-            }
+        // Shows that the database still accepts connections.
+        server.fingerprint(List.of());
+        watch(source).blockingLock = tables.values().stream().anyMatch(SourceTable::isChanging)
+                ? server.blockingLock(tables.values())
+                : Optional.empty();
+        Map<String, RelationName> captured = SourceSession.captured(tables);
+        // A change restarts the task, which would repeat a snapshot.
+        if (tables.size() == topics.size()
+                && !captured.isEmpty()
+                && captured.keySet().stream()
+                        .allMatch(topic -> tables.get(topic).phase() == SourceTable.Phase.CURRENT)) {
+            changes.putAll(server.selection(source.resource(), captured));
         }
         changes.entrySet()
                 .removeIf(change -> config.path(change.getKey()).asText().equals(change.getValue()));
@@ -107,55 +190,65 @@ final class DatabaseWatch implements AutoCloseable {
     }
 
     /** Several nodes may refill a table at once, which is harmless only for rows with a key. */
-    private Optional<String> checkSink(CatalogEntry sink, JsonNode config) {
-        SinkDatabase target = SinkDatabase.ofConnector(config, resources::resolve);
+    private Optional<Problem> checkSink(CatalogEntry sink, JsonNode config, SinkDatabase target) {
         String oid = target.oid();
+        RowFormat format = sink.dataflow().output();
         if (oid != null && oid.equals(config.path(Database.TABLE_OIDS).asText(oid))) {
             verifier.offer(sink, config);
-            return target.missingColumn(sink.dataflow().output())
-                    .map(column -> "its table has no column " + Identifiers.printable(column) + "; add that again")
-                    .or(() -> verifier.problem(sink));
+            return target.missingColumn(format)
+                    .map(column -> new Problem(
+                            true, "its table has no column " + Identifiers.printable(column), "add that again"))
+                    .or(() -> verifier.problem(sink).map(text -> Diagnosis.parse(false, text, "")));
         }
-        RowFormat format = sink.dataflow().output();
         String lost = "its table was dropped or replaced";
         if (!format.isKeyed()) {
-            return Optional.of(lost + "; empty the table, and drop the sink and create it again");
+            return Optional.of(new Problem(
+                    true,
+                    lost,
+                    "empty the table if it exists, run DROP SINK " + sink.name() + ", and create the sink again"));
         } else if (rest.connectorStatus(sink.workerName()).state().matches("PAUSED|STOPPED")) {
-            return Optional.of(lost + "; resume its connector to refill it");
+            return Optional.of(new Problem(true, lost, "run ALTER SINK " + sink.name() + " RESUME to refill it"));
         }
         try {
-            rest.rewindConnector(sink.workerName(), () -> Map.of(Database.TABLE_OIDS, target.createTable(format)));
+            // A failure after the connector was stopped would end the attempts.
+            String created = target.createTable(format);
+            rest.rewindConnector(sink.workerName(), () -> Map.of(Database.TABLE_OIDS, created));
             LOG.warn("{}: {}, so it writes all rows again", sink.describe(), lost);
             return Optional.empty();
         } catch (SqlException e) {
-            LOG.warn("{}: {}, and cannot be refilled: {}", sink.describe(), lost, Secrets.mask(e.getMessage()));
-            return Optional.of(lost + ", and cannot be refilled; the node's log has the reason");
+            Problem reason = diagnosis(sink).ofCheck(Secrets.mask(e.getMessage()));
+            return Optional.of(new Problem(true, lost + ", and cannot be refilled: " + reason.cause(), reason.fix()));
         }
     }
 
     void forgetAllExcept(Catalog catalog) {
         List<String> ids = Exprs.map(catalog.all(), CatalogEntry::id);
-        observations.keySet().retainAll(ids);
-        failures.keySet().retainAll(ids);
-        blockingLocks.keySet().retainAll(ids);
+        watches.keySet().retainAll(ids);
         verifier.forgetAllExcept(ids);
     }
 
     /** Returns why a source is stopped for lack of its creator's rights. */
-    Optional<String> denial(CatalogEntry entry) {
-        return entry.isDatabaseSource() ? observations.getOrDefault(entry.id(), Optional.empty()) : Optional.empty();
+    Optional<Problem> denial(CatalogEntry entry) {
+        return entry.isDatabaseSource() ? watch(entry).observation : Optional.empty();
     }
 
-    Optional<String> problem(CatalogEntry entry) {
+    /** A change in a database stops a view or sink, but a source only if it affects all of its tables. */
+    Optional<Problem> problem(CatalogEntry entry) {
         if (entry.isDatabaseSource()) {
-            return resources.tables.stopped(entry).stream()
+            List<String> stopped = resources.tables.stopped(entry);
+            return stopped.stream()
                     .findFirst()
-                    .or(() -> blockingLocks
-                            .getOrDefault(entry.id(), Optional.empty())
-                            .map(lock -> "its snapshot waits for " + Identifiers.printable(lock)
-                                    + "; end their transactions"))
+                    .map(text -> Diagnosis.parse(
+                            stopped.size() == SourceTables.members(entry).size(), text, ""))
+                    .or(() -> watch(entry)
+                            .blockingLock
+                            .map(lock -> new Problem(
+                                    true,
+                                    "its snapshot waits for " + Identifiers.printable(lock),
+                                    "end their transactions")))
                     .or(() -> resources.log.timeline().last(entry.id()) instanceof EpochRecord.Commit last
                             ? Optional.ofNullable(last.problem())
+                                    .map(text -> Diagnosis.parse(false, text, "see the node's log"))
                             : Optional.empty());
         }
         return entry.dataflow() == null
@@ -163,13 +256,14 @@ final class DatabaseWatch implements AutoCloseable {
                 : resources
                         .tables
                         .obstacle(resources.catalog.read(), entry)
-                        .or(() -> observations.getOrDefault(entry.id(), Optional.empty()));
+                        .map(diagnosis(entry)::ofSchemaChange)
+                        .or(() -> watch(entry).observation);
     }
 
     /** Whether a source's problem concerns only one table, whose readers have their own. */
     boolean isAboutOneTable(CatalogEntry source, String problem) {
         return source.isDatabaseSource()
-                && problem(source).filter(problem::equals).isPresent();
+                && problem(source).map(Diagnosis::text).filter(problem::equals).isPresent();
     }
 
     @Override

@@ -1,31 +1,44 @@
 package io.millrace.sql.backend;
 
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineObject;
+import io.millrace.api.health.PipelineObject.Problem;
+import io.millrace.api.health.PipelineObject.Progress;
 import io.millrace.api.metrics.Meter;
 import io.millrace.api.metrics.Meters;
 import io.millrace.api.metrics.Tags;
+import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks all sources, materialized views and sinks every few seconds, for the node's status and metrics. Thread-safe. */
 final class HealthMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
     /** The pause as a multiple of a round's time, which limits the load of a large catalog. */
     private static final int PAUSE_PER_ROUND = 5;
+    /** The round of a small catalog is slow only if it waits, and then its findings are needed soon. */
+    private static final Duration MAX_PAUSE_PER_OBJECT = Duration.ofMillis(200);
 
     private static final Meter HEALTHY =
             Meter.gauge("millrace_sql_healthy", "0 while the object is stopped or incomplete.");
@@ -34,10 +47,14 @@ final class HealthMonitor implements AutoCloseable {
     private static final Meter BAD_ROWS =
             Meter.gauge("millrace_sql_bad_rows", "Rows that an error keeps out of the result.");
 
+    private record Sample(ObjectStatus status, Progress progress, Instant time) {}
+
     private final Resources resources;
     private final Thread thread = Thread.ofVirtual().name("sql-health").unstarted(this::run);
     /** By the id of the object. */
     private final Map<String, ObjectStatus> statuses = new ConcurrentHashMap<>();
+
+    private final Map<String, Sample> samples = new ConcurrentHashMap<>();
 
     private volatile String failure;
     private volatile boolean closed;
@@ -59,7 +76,9 @@ final class HealthMonitor implements AutoCloseable {
                 pause = resources.rebuilds.isBusy()
                         ? INTERVAL
                         : Duration.ofNanos(Math.clamp(
-                                PAUSE_PER_ROUND * (System.nanoTime() - start),
+                                Math.min(
+                                        PAUSE_PER_ROUND * (System.nanoTime() - start),
+                                        statuses.size() * MAX_PAUSE_PER_OBJECT.toNanos()),
                                 INTERVAL.toNanos(),
                                 MAX_INTERVAL.toNanos()));
             }
@@ -79,8 +98,10 @@ final class HealthMonitor implements AutoCloseable {
             resources.rebuilds.run();
             Catalog catalog = resources.catalog.read();
             for (CatalogEntry entry : catalog.withInputs(catalog.all())) {
-                if (entry.hasConnector() || entry.dataflow() != null) {
-                    statuses.put(entry.id(), status(catalog, entry, _ -> true));
+                if (entry.kind() != ObjectKind.VIEW) {
+                    ObjectStatus status = status(catalog, entry, _ -> true);
+                    log(statuses.put(entry.id(), status), status);
+                    samples.put(entry.id(), new Sample(status, progress(status), Instant.now()));
                 }
             }
             forgetAllExcept(resources.catalog.read());
@@ -90,9 +111,84 @@ final class HealthMonitor implements AutoCloseable {
         }
     }
 
+    /** The engine and Connect log under the names of the parts, so the first line says whose they are. */
+    private static void log(ObjectStatus before, ObjectStatus now) {
+        CatalogEntry entry = now.entry();
+        if (before == null ? entry.hasWorker() : !parts(before.entry()).equals(parts(entry))) {
+            LOG.info("{} runs as {}", entry.describe(), parts(entry));
+        }
+        Optional<String> known =
+                Optional.ofNullable(before).flatMap(ObjectStatus::ownProblem).map(Problem::cause);
+        // A count that changes is no news.
+        if (!known.map(HealthMonitor::withoutNumbers)
+                .equals(now.ownProblem().map(Problem::cause).map(HealthMonitor::withoutNumbers))) {
+            now.ownProblem()
+                    .ifPresentOrElse(
+                            problem -> LOG.warn("{}: {}", entry.describe(), Diagnosis.text(problem)),
+                            () -> LOG.info("{} has recovered", entry.describe()));
+        }
+    }
+
+    private static String withoutNumbers(String text) {
+        return text.replaceAll("\\d+", "");
+    }
+
+    private static String parts(CatalogEntry entry) {
+        String connector = "connector " + entry.workerName();
+        return entry.dataflow() == null
+                ? connector
+                : "job " + entry.jobName() + (entry.hasConnector() ? " and " + connector : "");
+    }
+
+    private Progress progress(ObjectStatus status) {
+        CatalogEntry entry = status.entry();
+        if (entry.status() != CatalogEntry.Status.READY) {
+            return Progress.UNKNOWN;
+        }
+        try {
+            Progress offsets = new Backlog(resources.topics).of(entry);
+            if (!entry.isDatabaseSource()) {
+                return offsets;
+            } else if (!resources.epochs().areSupported()
+                    || (!status.isStuck()
+                            && resources.databases.failure(entry, true).isPresent())) {
+                return new Progress(offsets.position(), -1);
+            }
+            Duration delay = resources.databases.delay(entry);
+            return new Progress(offsets.position(), delay.isZero() ? 0 : -1, Optional.of(delay));
+        } catch (SqlException | KafkaException | UncheckedIOException e) {
+            LOG.debug("cannot read the offsets of {}", entry.describe(), e);
+            return Progress.UNKNOWN;
+        }
+    }
+
+    /** Returns the objects that exist now, as the last round found them. */
+    List<PipelineObject> objects() {
+        String reason = failure;
+        if (reason != null) {
+            throw new IllegalStateException(reason);
+        }
+        Catalog catalog = resources.catalog.read();
+        NavigableSet<String> topics = new TreeSet<>(resources.node.logs().topics());
+        return catalog.all().stream()
+                .filter(entry -> entry.kind() != ObjectKind.VIEW)
+                .map(entry -> {
+                    PipelineView view = new PipelineView(catalog, topics, entry, resources.databases.endpoint(entry));
+                    Sample last = samples.get(entry.id());
+                    return last == null
+                            ? view.describe("STARTING", Progress.UNKNOWN, Optional.empty(), Instant.now())
+                            : view.describe(
+                                    last.status.isRunning() && last.status.isStuck() ? "STALLED" : last.status.state(),
+                                    last.progress,
+                                    last.status.ownProblem(),
+                                    last.time);
+                })
+                .toList();
+    }
+
     /** Returns the object's status now. It is WAITING if the last round found an input stopped, and that still is. */
     ObjectStatus status(CatalogEntry entry) {
-        return status(resources.catalog.read(), entry, input -> status(input).isStopped());
+        return status(resources.catalog.read(), entry, input -> status(input).isStuck());
     }
 
     private ObjectStatus status(Catalog catalog, CatalogEntry entry, Predicate<CatalogEntry> isStillStopped) {
@@ -101,7 +197,7 @@ final class HealthMonitor implements AutoCloseable {
             return own;
         }
         return statuses.values().stream()
-                .filter(ObjectStatus::isStopped)
+                .filter(ObjectStatus::isStuck)
                 .flatMap(last -> catalog.current(last.entry()).stream())
                 .filter(input -> entry.dependsOn(input) && isStillStopped.test(input))
                 .findFirst()
@@ -109,8 +205,14 @@ final class HealthMonitor implements AutoCloseable {
                 .orElse(own);
     }
 
+    boolean wasUnassigned(CatalogEntry entry) {
+        ObjectStatus last = statuses.get(entry.id());
+        return last != null && last.state().equals("UNASSIGNED");
+    }
+
     void forgetAllExcept(Catalog catalog) {
         statuses.keySet().retainAll(Exprs.map(catalog.all(), CatalogEntry::id));
+        samples.keySet().retainAll(statuses.keySet());
         resources.databases.forgetAllExcept(catalog);
     }
 
@@ -118,12 +220,14 @@ final class HealthMonitor implements AutoCloseable {
     Optional<String> finding(CatalogEntry entry) {
         ObjectStatus last = statuses.get(entry.id());
         try {
-            return last != null && !last.problem().isEmpty()
+            return last != null && last.reason().isPresent()
                     ? ObjectStatus.read(resources, entry).finding()
                     : resources
                             .databases
                             .problem(entry)
-                            .or(() -> ObjectStatus.badRows(ObjectStatus.rows(resources, entry)));
+                            .or(() ->
+                                    resources.databases.diagnosis(entry).ofBadRows(ObjectStatus.rows(resources, entry)))
+                            .map(Diagnosis::text);
         } catch (SqlException | KafkaException _) {
             return Optional.of("its state cannot be read");
         }
@@ -139,10 +243,7 @@ final class HealthMonitor implements AutoCloseable {
             CatalogEntry entry = status.entry();
             status.finding()
                     .ifPresent(text -> findings.add(new HealthCheck.Finding(
-                            kind(entry),
-                            entry.name().toString(),
-                            HealthCheck.State.DEGRADED,
-                            text + "; see SHOW " + entry.kind().keywords() + "S")));
+                            kind(entry), entry.name().toString(), HealthCheck.State.DEGRADED, text)));
             status.replacement(kind(entry)).ifPresent(findings::add);
         }
         return findings;
@@ -150,6 +251,9 @@ final class HealthMonitor implements AutoCloseable {
 
     void tell(Meters meters) {
         statuses.forEach((id, status) -> {
+            if (!status.entry().hasWorker()) {
+                return;
+            }
             Tags tags = Tags.of(
                     "kind", kind(status.entry()), "name", status.entry().name().toString());
             Supplier<ObjectStatus> latest = () -> statuses.getOrDefault(id, status);

@@ -111,7 +111,8 @@ record Lifecycle(Resources resources) {
     }
 
     private static SqlException taken(String topic) {
-        return SqlState.DUPLICATE_TABLE.error("topic \"" + topic + "\" already exists");
+        return SqlState.DUPLICATE_TABLE.error(
+                "topic \"" + topic + "\" already exists; choose another name, or delete that topic");
     }
 
     /** Does nothing if the job exists. */

@@ -185,8 +185,11 @@ record Listings(Resources resources, Permissions permissions) {
                                         || status.jobError().startsWith("it runs with the rights")
                                 ? status.jobError()
                                 : "the reason needs Read on its inputs",
-                        permissions.seesConnectors() ? status.connectorError() : "",
-                        seesInput ? status.problem() : "",
+                        Stream.of(
+                                        seesInput ? status.reason().orElse("") : "",
+                                        permissions.seesConnectors() ? status.connectorError() : "")
+                                .filter(text -> !text.isEmpty())
+                                .collect(Collectors.joining(". The connector reports: ")),
                         seesInput ? status.rows().lastError() : "",
                         status.entry()
                                 .replacement(Replacement.Phase.ABANDONED, Replacement.Phase.FAILED)

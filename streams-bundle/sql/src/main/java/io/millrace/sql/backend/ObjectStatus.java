@@ -3,25 +3,22 @@ package io.millrace.sql.backend;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.api.health.HealthCheck;
-import io.millrace.database.event.CommitMarker;
-import io.millrace.sql.catalog.Cancellation;
+import io.millrace.api.health.PipelineObject.Problem;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.Replacement;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.platform.LocalRest;
-import io.millrace.sql.platform.PartitionReader;
-import io.millrace.sql.platform.Topics;
 import io.millrace.sql.type.Secrets;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Utils;
+import java.util.stream.Stream;
 
 /**
  * The condition of a source, materialized view or sink.
  *
- * @param problem why it is stopped or incomplete; empty if it is not. It quotes neither rows nor settings
+ * @param problem why it is stopped or incomplete, apart from bad rows. It quotes neither rows nor settings
+ * @param blocker the input that it waits for
  */
 record ObjectStatus(
         CatalogEntry entry,
@@ -30,10 +27,15 @@ record ObjectStatus(
         Problems rows,
         String jobError,
         String connectorError,
-        String problem) {
+        Optional<Problem> problem,
+        Optional<CatalogEntry> blocker) {
     private static final String RUNNING = "RUNNING";
     private static final String PAUSED = "PAUSED";
     private static final Set<String> STOPPED = Set.of("FAILED", "WAITING", "PAUSED", "STOPPED", "MISSING");
+    private static final Problem FAILED_REPLACEMENT = new Problem(
+            false,
+            "it keeps its old query, because its replacement failed",
+            "see SHOW MATERIALIZED VIEWS, and replace it again");
 
     static ObjectStatus read(Resources resources, CatalogEntry entry) {
         String worker = entry.workerName();
@@ -45,47 +47,66 @@ record ObjectStatus(
         String jobState = job.path("state").asText(entry.dataflow() == null ? RUNNING : "MISSING");
         long lag = job.path("lag").asLong();
         if (entry.dataflow() != null && entry.hasConnector()) {
-            lag += unwritten(resources.topics, entry);
+            lag += new Backlog(resources.topics).unwritten(entry);
+        }
+        Problems rows = rows(resources, entry);
+        Diagnosis diagnosis = resources.databases.diagnosis(entry);
+        boolean ready = entry.status() == CatalogEntry.Status.READY;
+        if (ready && entry.isPaused()) {
+            return new ObjectStatus(
+                    entry, PAUSED, lag, rows, "", "", Optional.of(diagnosis.paused()), Optional.empty());
         }
         String state = jobState.equals(RUNNING) ? connector.state() : jobState;
-        String part = jobState.equals(RUNNING) ? "its connector " + worker : "its job " + entry.jobName();
-        String ofPart = STOPPED.contains(state)
-                ? part + " is " + state + (state.equals("MISSING") ? "; drop it and create it again" : "")
-                : connector.detail().isEmpty() ? "" : "its connector " + worker + " keeps failing";
-        // A change in a database explains why a view or sink has stopped, but affects only some tables of a source.
-        String problem = resources
-                .databases
-                .problem(entry)
-                .filter(_ -> entry.dataflow() != null || ofPart.isEmpty())
-                .orElse(ofPart);
-        problem = resources.databases.denial(entry).orElse(problem);
-        if (problem.isEmpty() && resources.databases.isUnchecked(entry)) {
-            problem = "its database cannot be checked; the node's log has the reason";
-        }
-        if (entry.isPaused() && entry.status() == CatalogEntry.Status.READY) {
-            return new ObjectStatus(entry, PAUSED, lag, rows(resources, entry), "", "", paused(entry));
-        }
         if (state.equals(RUNNING)
                 && entry.replacement(Replacement.Phase.BUILDING, Replacement.Phase.SWITCHING)
                         .isPresent()) {
             state = "REPLACING";
         }
-        if (problem.isEmpty()) {
-            problem = ViewClock.problem(resources, entry).orElse("");
-        }
-        boolean ready = entry.status() == CatalogEntry.Status.READY;
+        String jobError = job.path("detail").asText();
         return new ObjectStatus(
                 entry,
                 ready ? state : entry.status().name(),
                 lag,
-                rows(resources, entry),
-                job.path("detail").asText(),
+                rows,
+                jobError,
                 Secrets.mask(connector.detail()),
-                ready ? problem : "");
+                ready
+                        ? problem(
+                                resources,
+                                entry,
+                                diagnosis.ofJob(jobState, jobError),
+                                diagnosis.ofConnector(connector, resources.health.wasUnassigned(entry)))
+                        : Optional.empty(),
+                Optional.empty());
     }
 
-    static String paused(CatalogEntry entry) {
-        return "it is paused; run ALTER " + entry.kind().keywords() + " " + entry.name() + " RESUME";
+    /** Of several problems, the first that stops the object counts. A check of its database explains why a part fails. */
+    private static Optional<Problem> problem(
+            Resources resources, CatalogEntry entry, Optional<Problem> ofJob, Optional<Problem> ofConnector) {
+        return Stream.of(
+                        resources.databases.denial(entry),
+                        resources
+                                .databases
+                                .failure(entry, ofConnector.isPresent())
+                                .map(found -> new Problem(
+                                        found.stuck() || ofConnector.isPresent(), found.cause(), found.fix())),
+                        resources.databases.problem(entry),
+                        ofJob,
+                        ofConnector,
+                        missingTopic(resources, entry),
+                        ViewClock.problem(resources, entry).map(text -> Diagnosis.parse(false, text, "")))
+                .flatMap(Optional::stream)
+                .min(Comparator.comparing(problem -> !problem.stuck()));
+    }
+
+    /** A job reports this itself. */
+    private static Optional<Problem> missingTopic(Resources resources, CatalogEntry entry) {
+        return entry.members().stream()
+                .filter(_ -> entry.dataflow() == null && !entry.hasConnector())
+                .map(Relations::resource)
+                .filter(topic -> !resources.topics.exists(topic))
+                .findFirst()
+                .map(resources.databases.diagnosis(entry)::missingTopic);
     }
 
     static Problems rows(Resources resources, CatalogEntry entry) {
@@ -94,39 +115,9 @@ record ObjectStatus(
                 : Listings.problems(resources.topics.committed(entry.jobName()));
     }
 
-    /** Counts from the first record that the sink's connector has not written, because it does not commit past markers. */
-    private static long unwritten(Topics topics, CatalogEntry sink) {
-        String topic = sink.dataflow().output().topic();
-        if (!topics.exists(topic)) {
-            return 0;
-        }
-        OffsetAndMetadata committed =
-                topics.committed("connect-" + sink.workerName()).get(new TopicPartition(topic, 0));
-        PartitionReader reader =
-                new PartitionReader(topics.reader(topic, 0), committed == null ? 0 : committed.offset());
-        long end = reader.stableOffset();
-        var first = reader.next(end, new Cancellation());
-        boolean marked = sink.dataflow().isTransactional();
-        if (marked
-                && committed != null
-                && first != null
-                && first.hasKey()
-                && Utils.utf8(first.key()).equals(CommitMarker.KEY)) {
-            first = reader.next(end, new Cancellation());
-        }
-        return first == null ? 0 : Math.max(1, end - (marked ? 2 : 1) - first.offset());
-    }
-
     /** Returns the status of an object that runs, but gets nothing from one of its inputs. */
     ObjectStatus waitingFor(CatalogEntry input) {
-        return new ObjectStatus(
-                entry,
-                "WAITING",
-                lag,
-                rows,
-                jobError,
-                connectorError,
-                problem.isEmpty() ? "its input, " + input.describe() + ", does not advance" : problem);
+        return new ObjectStatus(entry, "WAITING", lag, rows, jobError, connectorError, problem, Optional.of(input));
     }
 
     boolean isRunning() {
@@ -137,9 +128,32 @@ record ObjectStatus(
         return STOPPED.contains(state) || !connectorError.isEmpty();
     }
 
+    /** Also true if only a check shows it, as for an idle source whose database is down. */
+    boolean isStuck() {
+        return isStopped() || problem.filter(Problem::stuck).isPresent();
+    }
+
+    private Optional<Problem> badRows() {
+        return new Diagnosis(entry, "").ofBadRows(rows);
+    }
+
+    /** Returns why it is stopped or incomplete, apart from bad rows. */
+    Optional<String> reason() {
+        return problem.map(Diagnosis::text)
+                .or(() ->
+                        blocker.map(input -> "its input, " + input.describe() + ", does not advance; fix that first"));
+    }
+
     /** Returns what a reader of the object must know; empty if it is healthy. */
     Optional<String> finding() {
-        return problem.isEmpty() ? badRows(rows) : Optional.of(problem);
+        return reason().or(() -> badRows().map(Diagnosis::text));
+    }
+
+    /** Returns what is wrong with the object itself. */
+    Optional<Problem> ownProblem() {
+        return problem.or(this::badRows)
+                .or(() -> entry.replacement(Replacement.Phase.ABANDONED, Replacement.Phase.FAILED)
+                        .map(_ -> FAILED_REPLACEMENT));
     }
 
     /** Returns what an operator must know about the view's replacement. Its readers are not affected. */
@@ -156,15 +170,7 @@ record ObjectStatus(
             case SWITCHING ->
                 new HealthCheck.Finding(kind, name, HealthCheck.State.OK, "it is switching to its new version");
             case ABANDONED, FAILED ->
-                new HealthCheck.Finding(
-                        kind,
-                        name,
-                        HealthCheck.State.DEGRADED,
-                        "it keeps its old query, because its replacement failed; see SHOW MATERIALIZED VIEWS, and replace it again");
+                new HealthCheck.Finding(kind, name, HealthCheck.State.DEGRADED, Diagnosis.text(FAILED_REPLACEMENT));
         });
-    }
-
-    static Optional<String> badRows(Problems rows) {
-        return rows.badRows() > 0 ? Optional.of("it lacks " + rows.badRows() + " bad rows") : Optional.empty();
     }
 }

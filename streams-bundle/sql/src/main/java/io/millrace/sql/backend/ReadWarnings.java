@@ -59,7 +59,8 @@ final class ReadWarnings {
                 .reversed()
                 .stream()
                 .flatMap(entry -> (entry.isPaused()
-                                ? Optional.of(ObjectStatus.paused(entry))
+                                ? Optional.of(Diagnosis.text(
+                                        resources.databases.diagnosis(entry).paused()))
                                 : resources.health.finding(entry))
                                 .filter(finding -> !resources.databases.isAboutOneTable(entry, finding))
                                 .map(finding -> Listings.seesInput(permissions, entry)

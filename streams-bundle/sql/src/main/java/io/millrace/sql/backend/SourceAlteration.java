@@ -132,6 +132,22 @@ record SourceAlteration(Resources resources, Permissions permissions, SourceCrea
         String topic = topic(source, name);
         permissions.require(Permissions.Action.WRITE, topic);
         Flush flush = new Flush(resources, permissions, execution);
+        if (Diagnosis.hasLostChanges(
+                resources.rest.connectorStatus(source.workerName()).detail())) {
+            SourceTables.members(source)
+                    .keySet()
+                    .forEach(other -> permissions.require(Permissions.Action.WRITE, other));
+            execution.notice(source.describe() + " has lost changes, so it reads all of its tables again");
+            resources.rest.rewindConnector(source.workerName(), Map::of);
+            flush.source(source);
+            if (resources
+                    .tables
+                    .find(topic)
+                    .filter(table -> table.phase() == SourceTable.Phase.CURRENT)
+                    .isPresent()) {
+                return;
+            }
+        }
         flush.awaitConnector(
                 source,
                 () -> resources.log.sync().table(source.topics().get(topic)).isPresent());

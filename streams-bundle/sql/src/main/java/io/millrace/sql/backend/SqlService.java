@@ -3,6 +3,8 @@ package io.millrace.sql.backend;
 import io.millrace.api.capture.CaptureOwner;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.HealthCheck.Finding;
+import io.millrace.api.health.PipelineObject;
+import io.millrace.api.health.PipelineReporter;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.metrics.Meters;
@@ -22,7 +24,7 @@ import org.osgi.framework.ServiceReference;
 
 /** The entry to views and the catalog. It opens nothing before its first use. Thread-safe. */
 public final class SqlService
-        implements Backend.Factory, FlowHost, CaptureOwner, HealthCheck, MeterSource, AutoCloseable {
+        implements Backend.Factory, FlowHost, CaptureOwner, HealthCheck, PipelineReporter, MeterSource, AutoCloseable {
 
     private final BundleContext context;
     private Resources resources;
@@ -67,6 +69,11 @@ public final class SqlService
     @Override
     public List<Finding> findings() {
         return monitor().map(HealthMonitor::findings).orElse(List.of());
+    }
+
+    @Override
+    public List<PipelineObject> objects() {
+        return monitor().map(HealthMonitor::objects).orElse(List.of());
     }
 
     @Override

@@ -77,6 +77,10 @@ public record Database(String jdbcUrl, String user, String password) {
         return jdbcUrl.startsWith("jdbc:mariadb:");
     }
 
+    public String product() {
+        return isMysql() ? "MySQL" : "PostgreSQL";
+    }
+
     String name() {
         return toString().substring(toString().indexOf('/') + 1);
     }

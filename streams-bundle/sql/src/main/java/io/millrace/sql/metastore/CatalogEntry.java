@@ -101,6 +101,11 @@ public record CatalogEntry(
         return hasConnector && kind == ObjectKind.SOURCE;
     }
 
+    /** Whether it has a job or a connector. */
+    public boolean hasWorker() {
+        return hasConnector || dataflow != null;
+    }
+
     public String jobName() {
         return jobName(dataflow.revisionNumber());
     }

@@ -42,7 +42,7 @@ public record LocalRest(Node node) {
         }
     }
 
-    /** Makes a sink connector write all records again, with these changes of its settings. Can be repeated. */
+    /** Makes a connector start from the beginning, with these changes of its settings. Can be repeated. */
     public void rewindConnector(String name, Supplier<Map<String, String>> whileStopped) {
         stopConnector(name);
         if (!Node.eventually(() -> tryToResetOffsets(name))) {

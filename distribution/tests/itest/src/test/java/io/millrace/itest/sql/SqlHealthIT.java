@@ -159,7 +159,7 @@ class SqlHealthIT {
         shop.reports.await("TABLE stock", List.of("1", "2"));
         shop.source.run("ALTER DATABASE reports ALLOW_CONNECTIONS false");
         try {
-            await(this::findings, "sink copied: its database cannot be checked");
+            await(this::findings, "is not currently accepting connections");
         } finally {
             shop.source.run("ALTER DATABASE reports ALLOW_CONNECTIONS true");
         }
