@@ -102,7 +102,7 @@ class StartPagesIT {
                     "README.md",
                     directory.resolve("clone"),
                     Map.of(
-                            "CREATE SOURCE shop", "# SqlIT",
+                            "CREATE SOURCE shop", "# TutorialIT",
                             "./millrace demo ", "# DemoIT",
                             "./millrace consume order_stats", "# DemoIT, while the demo runs"));
             reader.assertAllExamplesPassed();
@@ -125,7 +125,10 @@ class StartPagesIT {
             reader.with(repository.environment())
                     .with(Map.of("LINES_TO_SEE", "2"))
                     .where("localhost:5432", "localhost:" + postgres.port());
-            reader.read("docs/start/quickstart.md", directory.resolve("shop"), Map.of());
+            reader.read(
+                    "docs/start/quickstart.md",
+                    directory.resolve("shop"),
+                    Map.of("CREATE TABLE sales", "millrace sql -f $BLOCK"));
             reader.read(
                     "docs/start/installation.md",
                     directory.resolve("installation"),

@@ -3,7 +3,6 @@ package io.millrace.itest.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.millrace.itest.support.PageBlock;
 import io.millrace.itest.support.Pause;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Seed;
@@ -23,7 +22,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -34,12 +32,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the pages about stream jobs, and compares the tutorial's result with PostgreSQL's own. */
+/** Runs the tutorial and the pages about stream jobs, and compares their reports with PostgreSQL's own results. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
 class TutorialIT {
 
     private static final String TUTORIAL = "docs/start/tutorial.md";
+    private static final String SALES = """
+        SELECT region, date_trunc('minute', created), count(*), sum(amount)
+        FROM orders JOIN customers ON customers.id = customer GROUP BY 1, 2\
+        """;
+
+    /** A reader takes longer to type a command than the pipeline takes to catch up. */
+    private static final String AWAIT_OUTPUT = """
+        shown=$(tail -n +2 $BLOCK | sed 's/[][*?\\]/\\\\&/g; s/[.][.][.]/*/g')
+        for attempt in $(seq 300); do
+            [[ "$(eval "$(head -1 $BLOCK | cut -c3-)" 2> /dev/null || true)" != $shown ]] || break
+            sleep 0.2
+        done
+        +\
+        """;
+
+    /** Subscribes until the first row arrives, because a subscription does not end. */
+    private static final String README_EXAMPLE = """
+        millrace start --background
+        grep -v ^SUBSCRIBE $BLOCK | millrace sql | grep -E 'south .* 3 . 11.00'
+        millrace sql -c "$(grep ^SUBSCRIBE $BLOCK)" > changes &
+        until grep south changes; do kill -0 $!; sleep 0.2; done
+        kill $!\
+        """;
+
     private static final Duration CATCH_UP = Duration.ofMinutes(3);
     private static final String UNDEFINED_TABLE = "42P01";
 
@@ -63,37 +85,36 @@ class TutorialIT {
     }
 
     @Test
-    void theTutorialRunsAsItStands() throws Exception {
+    void theTutorialRunsAsItStandsAndThenTheExampleOfTheReadme() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 PageReader reader = reader(postgres)) {
-            reader.read(TUTORIAL, directory.resolve("shop"), waits());
+            reader.read(TUTORIAL, directory.resolve("shop"), Map.of("$ ", AWAIT_OUTPUT));
             reader.assertAllExamplesPassed();
-            assertThat(rows(postgres, "TABLE sales")).hasSize(2).isEqualTo(rows(postgres, referenceQuery()));
-            assertThat(columnTypes(postgres, "sales"))
-                    .containsExactlyInAnyOrder(
-                            "(region,text)",
-                            "(minute,\"timestamp with time zone\")",
-                            "(orders,bigint)",
-                            "(amount,numeric)");
             assertThat(rows(postgres, "SELECT slot_name FROM pg_replication_slots"))
                     .isEmpty();
+
+            reader.read(
+                    "README.md",
+                    directory.resolve("shop"),
+                    Map.of("CREATE SOURCE shop", README_EXAMPLE, "./millrace ", "# StartPagesIT"));
+            reader.assertAllExamplesPassed();
         }
     }
 
     @Test
-    void theReportFollowsRandomChangesOnSeveralPartitionsAndBothEngines() throws Exception {
-        Map<String, String> overrides = waits();
-        overrides.put("millrace connector delete", "echo http://localhost:8083/jobs > jobs-url");
+    void theJavaReportFollowsRandomChangesOnSeveralPartitionsAndBothEngines() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 PageReader reader = reader(postgres);
                 HttpClient http = HttpClient.newHttpClient()) {
             reader.where("job create sales Sales", "job create sales Sales engine=millrace")
                     .where("millrace start --background", """
                         millrace start --background
-                        millrace topic create shop.public.orders --partitions 3
-                        millrace topic create shop.public.customers --partitions 2\
+                        millrace topic create db.public.orders --partitions 3
+                        millrace topic create db.public.customers --partitions 2
+                        echo http://localhost:$HTTP_PORT/jobs > jobs-url\
                         """);
-            reader.read(TUTORIAL, directory.resolve("shop"), overrides);
+            reader.read(TUTORIAL + "#1. Create the databases", directory.resolve("shop"), Map.of());
+            reader.read("docs/build/database-rows.md", directory.resolve("shop"), Map.of());
             reader.assertAllExamplesPassed();
             Random random = new Random(Seed.get());
             changeAndCompare(postgres, random);
@@ -156,26 +177,6 @@ class TutorialIT {
                 .where("localhost:5432", "localhost:" + postgres.port());
     }
 
-    /** A reader takes longer to type a query than the pipeline takes to catch up. */
-    private static Map<String, String> waits() {
-        String wait = """
-            for attempt in $(seq 450); do
-                [ "$(eval "$(head -1 $BLOCK | cut -c3-)" 2> /dev/null || true)" != "$(tail -n +2 $BLOCK)" ] || break
-                sleep 0.2
-            done
-            +\
-            """;
-        return new HashMap<>(Map.of("$ psql shop", wait, "SELECT region", "# referenceQuery"));
-    }
-
-    private static String referenceQuery() throws IOException {
-        return PageBlock.of(Files.readString(PageFixtures.PROJECT.resolve(TUTORIAL))).stream()
-                .filter(block -> block.language().equals("sql"))
-                .findFirst()
-                .orElseThrow()
-                .text();
-    }
-
     private static void send(HttpClient http, HttpRequest.Builder request) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
@@ -187,7 +188,7 @@ class TutorialIT {
                     postgres,
                     "shop",
                     Stream.generate(() -> change(random)).limit(500).toArray(String[]::new));
-            awaitEqual(postgres, "TABLE sales", referenceQuery());
+            awaitEqual(postgres, "TABLE sales", SALES);
         }
     }
 
@@ -207,7 +208,7 @@ class TutorialIT {
             default -> """
                 INSERT INTO orders VALUES (%d, %d, %d / 100.0, timestamptz '2026-03-01 09:00Z' + interval '%d ms')
                 ON CONFLICT (id) DO UPDATE
-                SET (customer_id, amount, placed_at) = (excluded.customer_id, excluded.amount, excluded.placed_at)\
+                SET (customer, amount, created) = (excluded.customer, excluded.amount, excluded.created)\
                 """.formatted(order, customer, random.nextInt(100_000), random.nextInt(600_000));
         };
     }
