@@ -75,8 +75,11 @@ class TutorialIT {
             reader.read(
                     "docs/build/streams.md",
                     directory.resolve("streams"),
+                    Map.of("millrace job run", "millrace start --background\n+"));
+            reader.read(
+                    "docs/build/jobs.md",
+                    directory.resolve("streams"),
                     Map.of(
-                            "millrace job run", "millrace start --background\n+",
                             "{\"name\": \"wordcount\"",
                                     "cp $BLOCK job.json\nmillrace job delete wordcount\nmillrace job create job.json",
                             "millrace plugin update", "cp wordcount-1.0.0.jar wordcount-1.1.0.jar\n+"));
@@ -85,19 +88,26 @@ class TutorialIT {
     }
 
     @Test
-    void theTutorialRunsAsItStandsAndThenTheExampleOfTheReadme() throws Exception {
+    void theTutorialRunsAsItStandsAndThenTheExamplesThatBuildOnIt() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 PageReader reader = reader(postgres)) {
             reader.read(TUTORIAL, directory.resolve("shop"), Map.of("$ ", AWAIT_OUTPUT));
             reader.assertAllExamplesPassed();
-            assertThat(rows(postgres, "SELECT slot_name FROM pg_replication_slots"))
+            assertThat(rows(postgres, "shop", "SELECT slot_name FROM pg_replication_slots"))
                     .isEmpty();
 
             reader.read(
                     "README.md",
                     directory.resolve("shop"),
                     Map.of("CREATE SOURCE shop", README_EXAMPLE, "./millrace ", "# StartPagesIT"));
+            reader.with(Map.of("PGHOST", "localhost", "PGUSER", "user"));
+            reader.read("docs/build/sql-changes.md", directory.resolve("shop"), Map.of("ALTER ", "millrace sql -f $BLOCK"));
             reader.assertAllExamplesPassed();
+            awaitEqual(
+                    postgres,
+                    "reports",
+                    "TABLE revenue",
+                    SALES.replace("sum(amount)", "sum(amount), sum(tax)"));
         }
     }
 
@@ -139,7 +149,7 @@ class TutorialIT {
             reader.assertAllExamplesPassed();
             String original = "SELECT id, flag, small, whole, single, wide, price, exact, body, mood::text, token,"
                     + " data, seen_at, local_at AT TIME ZONE 'UTC', day, clock, array_to_string(tags, '+') FROM samples";
-            awaitEqual(postgres, "TABLE copies", original);
+            awaitEqual(postgres, "shop", "TABLE copies", original);
             assertThat(columnTypes(postgres, "copies"))
                     .containsExactlyInAnyOrder(
                             "(id,bigint)",
@@ -163,7 +173,7 @@ class TutorialIT {
             // The WAL has none of the TOAST values that this update leaves unchanged.
             PageFixtures.run(
                     postgres, "shop", "UPDATE samples SET whole = 7 WHERE id <> 2", "DELETE FROM samples WHERE id = 2");
-            awaitEqual(postgres, "TABLE copies", original);
+            awaitEqual(postgres, "shop", "TABLE copies", original);
         }
     }
 
@@ -188,7 +198,7 @@ class TutorialIT {
                     postgres,
                     "shop",
                     Stream.generate(() -> change(random)).limit(500).toArray(String[]::new));
-            awaitEqual(postgres, "TABLE sales", SALES);
+            awaitEqual(postgres, "shop", "TABLE sales", SALES);
         }
     }
 
@@ -213,27 +223,27 @@ class TutorialIT {
         };
     }
 
-    private static void awaitEqual(EmbeddedPostgres postgres, String actual, String expected) throws SQLException {
-        List<String> rows = rows(postgres, expected);
+    private static void awaitEqual(EmbeddedPostgres postgres, String database, String actual, String expected) throws SQLException {
+        List<String> rows = rows(postgres, "shop", expected);
         assertThat(rows).isNotEmpty();
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
-        while (!rows(postgres, actual).equals(rows) && System.nanoTime() - deadline < 0) {
+        while (!rows(postgres, database, actual).equals(rows) && System.nanoTime() - deadline < 0) {
             Pause.aMoment();
         }
-        assertThat(rows(postgres, actual)).isEqualTo(rows);
+        assertThat(rows(postgres, database, actual)).isEqualTo(rows);
     }
 
     private static List<String> columnTypes(EmbeddedPostgres postgres, String table) throws SQLException {
         return rows(
-                postgres,
+                postgres, "shop",
                 "SELECT column_name, data_type FROM information_schema.columns WHERE table_name = '" + table + "'");
     }
 
     /** Returns the rows as PostgreSQL prints them, sorted. A table that does not exist yet has none. */
-    private static List<String> rows(EmbeddedPostgres postgres, String query) throws SQLException {
+    private static List<String> rows(EmbeddedPostgres postgres, String database, String query) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection connection =
-                        DriverManager.getConnection(postgres.url().replaceFirst("postgres$", "shop"), "postgres", "");
+                        DriverManager.getConnection(postgres.url().replaceFirst("postgres$", database), "postgres", "");
                 Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery("SELECT r::text FROM (" + query + ") r ORDER BY 1")) {
             while (result.next()) {
