@@ -21,6 +21,7 @@ class ReleasedConnectorsIT {
         Set<String> lines = new TreeSet<>();
         try (RunningNode node = RunningNode.start(directory)) {
             awaitShippedPlugins(node);
+            JdbcSettingsPage.assertCurrent(node);
             for (JsonNode plugin : node.json("GET", "/connector-plugins?connectorsOnly=false", "")) {
                 String name = plugin.path("class").asText();
                 lines.add(name);

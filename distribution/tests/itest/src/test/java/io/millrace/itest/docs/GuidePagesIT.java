@@ -54,6 +54,12 @@ class GuidePagesIT {
         sed 's/millrace_shop_[.]*/old/' $BLOCK | psql shop -v ON_ERROR_STOP=1\
         """;
 
+    private static final String STORE = """
+        psql -c 'CREATE DATABASE store' -c 'CREATE DATABASE replica'
+        psql store -c 'CREATE TABLE orders (id int PRIMARY KEY)' -c 'INSERT INTO orders SELECT generate_series(1, 1000)'
+        +\
+        """;
+
     private static final String WORKER_FILE = """
         millrace stop
         printf '%s\\n' bootstrap.servers=kafka1:9092 group.id=connect \\
@@ -76,7 +82,7 @@ class GuidePagesIT {
                 "psql is not installed");
         try (PageReader reader = new PageReader(directory.resolve("reader"));
                 EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"))) {
-            PageFixtures.run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN", "CREATE DATABASE copy");
+            PageFixtures.run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN");
             reader.with(Map.of(
                             "PGPORT", Integer.toString(postgres.port()), "PGHOST", "localhost", "PGUSER", "postgres"))
                     .where("localhost:5432", "localhost:" + postgres.port())
@@ -96,11 +102,15 @@ class GuidePagesIT {
                             "SELECT slot_name",
                             DROP_UNUSED_SLOT,
                             "\"tables\": \"public.outbox\"",
-                            VALIDATE_OUTBOX,
-                            "millrace plugin install mvn:io.debezium",
-                            "# needs a MariaDB; MySqlIT",
-                            "GRANT SELECT",
-                            "# likewise"));
+                            VALIDATE_OUTBOX));
+            reader.read(
+                    "docs/build/capture-mysql.md",
+                    directory.resolve("shop"),
+                    Map.of("millrace plugin install", "# needs a MariaDB; MySqlIT", "GRANT SELECT", "# likewise"));
+            reader.read(
+                    "docs/build/copy.md",
+                    directory.resolve("shop"),
+                    Map.of("$ millrace copy create", STORE, "$ millrace copy status", "millrace copy verify store\n+"));
             reader.assertAllExamplesPassed();
         }
     }

@@ -101,13 +101,10 @@ class TutorialIT {
                     directory.resolve("shop"),
                     Map.of("CREATE SOURCE shop", README_EXAMPLE, "./millrace ", "# StartPagesIT"));
             reader.with(Map.of("PGHOST", "localhost", "PGUSER", "user"));
-            reader.read("docs/build/sql-changes.md", directory.resolve("shop"), Map.of("ALTER ", "millrace sql -f $BLOCK"));
+            reader.read(
+                    "docs/build/sql-changes.md", directory.resolve("shop"), Map.of("ALTER ", "millrace sql -f $BLOCK"));
             reader.assertAllExamplesPassed();
-            awaitEqual(
-                    postgres,
-                    "reports",
-                    "TABLE revenue",
-                    SALES.replace("sum(amount)", "sum(amount), sum(tax)"));
+            awaitEqual(postgres, "reports", "TABLE revenue", SALES.replace("sum(amount)", "sum(amount), sum(tax)"));
         }
     }
 
@@ -223,7 +220,8 @@ class TutorialIT {
         };
     }
 
-    private static void awaitEqual(EmbeddedPostgres postgres, String database, String actual, String expected) throws SQLException {
+    private static void awaitEqual(EmbeddedPostgres postgres, String database, String actual, String expected)
+            throws SQLException {
         List<String> rows = rows(postgres, "shop", expected);
         assertThat(rows).isNotEmpty();
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
@@ -235,15 +233,16 @@ class TutorialIT {
 
     private static List<String> columnTypes(EmbeddedPostgres postgres, String table) throws SQLException {
         return rows(
-                postgres, "shop",
+                postgres,
+                "shop",
                 "SELECT column_name, data_type FROM information_schema.columns WHERE table_name = '" + table + "'");
     }
 
     /** Returns the rows as PostgreSQL prints them, sorted. A table that does not exist yet has none. */
     private static List<String> rows(EmbeddedPostgres postgres, String database, String query) throws SQLException {
         List<String> rows = new ArrayList<>();
-        try (Connection connection =
-                        DriverManager.getConnection(postgres.url().replaceFirst("postgres$", database), "postgres", "");
+        try (Connection connection = DriverManager.getConnection(
+                        postgres.url().replaceFirst("postgres$", database), "postgres", "");
                 Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery("SELECT r::text FROM (" + query + ") r ORDER BY 1")) {
             while (result.next()) {

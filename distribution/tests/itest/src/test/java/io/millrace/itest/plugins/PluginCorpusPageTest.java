@@ -12,7 +12,7 @@ class PluginCorpusPageTest {
 
     @Test
     void theDocsListExactlyTheCorpus() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../../../docs/build/connectors.md")).stream()
+        assertThat(Files.readAllLines(Path.of("../../../docs/reference/tested-plugins.md")).stream()
                         .dropWhile(line -> !line.startsWith("| Plugin | Maven coordinates |"))
                         .skip(2)
                         .takeWhile(line -> line.startsWith("|")))
