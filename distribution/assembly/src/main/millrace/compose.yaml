@@ -24,6 +24,7 @@ x-environment: &environment
   MILLRACE_LISTENERS: SASL_SSL://0.0.0.0:9092,HOST://0.0.0.0:9093
   MILLRACE_LISTENER_SECURITY_PROTOCOL_MAP: SASL_SSL:SASL_SSL,HOST:SASL_SSL
   MILLRACE_HTTP_LISTEN: 0.0.0.0:8083
+  MILLRACE_SQL_LISTEN: 0.0.0.0:6875
 
 services:
   # Creates the certificates, the shared settings and the user admin, once. The first node imports the user.
@@ -45,7 +46,7 @@ services:
     environment:
       <<: *environment
       MILLRACE_ADVERTISED_LISTENERS: SASL_SSL://millrace-1:9092,HOST://localhost:9092
-    ports: ["127.0.0.1:9092:9093", "127.0.0.1:8083:8083"]
+    ports: ["127.0.0.1:9092:9093", "127.0.0.1:8083:8083", "127.0.0.1:6875:6875"]
     volumes: ["data-1:/var/lib/millrace", "etc:/var/lib/millrace-etc:ro"]
 
   millrace-2:
@@ -53,7 +54,7 @@ services:
     environment:
       <<: *environment
       MILLRACE_ADVERTISED_LISTENERS: SASL_SSL://millrace-2:9092,HOST://localhost:9093
-    ports: ["127.0.0.1:9093:9093", "127.0.0.1:8084:8083"]
+    ports: ["127.0.0.1:9093:9093", "127.0.0.1:8084:8083", "127.0.0.1:6876:6875"]
     volumes: ["data-2:/var/lib/millrace", "etc:/var/lib/millrace-etc:ro"]
 
   millrace-3:
@@ -61,7 +62,7 @@ services:
     environment:
       <<: *environment
       MILLRACE_ADVERTISED_LISTENERS: SASL_SSL://millrace-3:9092,HOST://localhost:9094
-    ports: ["127.0.0.1:9094:9093", "127.0.0.1:8085:8083"]
+    ports: ["127.0.0.1:9094:9093", "127.0.0.1:8085:8083", "127.0.0.1:6877:6875"]
     volumes: ["data-3:/var/lib/millrace", "etc:/var/lib/millrace-etc:ro"]
 
 volumes:

@@ -30,6 +30,33 @@ security:
   # If empty, the chart creates admin with a random password.
   usersSecret: ""
 
+# Access from outside Kubernetes. It needs security.enabled.
+external:
+  # NodePort or LoadBalancer; empty for none.
+  type: ""
+  # For LoadBalancer: clients connect to NAME.DOMAIN, and to POD.DOMAIN for each pod.
+  domain: ""
+  # For NodePort: a name or IPv4 address at which clients reach the machines.
+  host: ""
+  # For NodePort: Kafka's bootstrap port, by default 30010. REST, SQL and then one port per pod follow it.
+  firstNodePort: null
+  # Whether the REST API with the console, and SQL, are served too.
+  rest: false
+  sql: false
+  # The networks that may connect, such as 203.0.113.0/24; empty for all. With NodePort, this needs networkPolicy,
+  # and must include the machines, whose addresses replace those of the clients.
+  sourceRanges: []
+  # For each external Service.
+  annotations: {}
+
+networkPolicy:
+  # Admits only the nodes to the cluster port, and only the following to the others. Outgoing connections stay open.
+  enabled: false
+  # The peers that may use Kafka, REST and SQL, in Kubernetes' own format; empty for the pods of this namespace.
+  clients: []
+  # Further ingress rules, such as one for Prometheus.
+  extraIngress: []
+
 storage:
   size: 20Gi
   # Empty for the default storage class.

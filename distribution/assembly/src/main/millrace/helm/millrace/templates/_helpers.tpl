@@ -25,11 +25,20 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
+{{/* The port on which a pod serves SQL to other pods, or nothing. An unsecured node serves it on loopback only. */}}
+{{- define "millrace.sqlPort" -}}
+{{- $listen := dig "sql.listen" "0.0.0.0:6875" (.Values.settings | default dict) | toString -}}
+{{- if and .Values.security.enabled (regexMatch `^(0\.0\.0\.0|\[::\])?:[1-9][0-9]*$` $listen) -}}
+{{- regexFind "[0-9]+$" $listen -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "millrace.properties" -}}
 {{- $own := list "listen" "listeners" "advertised.listen" "advertised.listeners" "cluster.listen" "cluster.join" "http.listen" "node.id" "broker.rack" "allow.anonymous" "listen.protocol" "http.encrypt" "ssl.certificate" "ssl.key" "cluster.ssl.ca" "cluster.ssl.names" "users.directory" -}}
 {{- $settings := dict -}}
 {{- if .Values.security.enabled -}}
 {{- $_ := set $settings "super.users" "User:admin" -}}
+{{- $_ := set $settings "sql.listen" "0.0.0.0:6875" -}}
 {{- end -}}
 {{- range $key, $value := .Values.settings -}}
 {{- if has $key $own -}}

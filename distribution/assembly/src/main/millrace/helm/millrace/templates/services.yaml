@@ -15,7 +15,7 @@ spec:
     - {name: cluster, port: 9094}
     - {name: rest, port: 8083}
 ---
-# The bootstrap address for Kafka clients, and the REST API.
+# The bootstrap address for Kafka clients, the REST API and SQL.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,10 +23,13 @@ metadata:
   labels:
     {{- include "millrace.labels" . | nindent 4 }}
 spec:
-  # Console sessions and REST proxy consumers exist on one node only.
+  # Console sessions, REST proxy consumers and the SQL statements that a client may cancel exist on one node only.
   sessionAffinity: ClientIP
   selector:
     {{- include "millrace.selector" . | nindent 4 }}
   ports:
     - {name: kafka, port: 9092}
     - {name: rest, port: 8083}
+    {{- with include "millrace.sqlPort" . }}
+    - {name: sql, port: 6875, targetPort: {{ . }}}
+    {{- end }}

@@ -1,5 +1,6 @@
 {{- $name := include "millrace.name" . }}
 {{- $secured := .Values.security.enabled }}
+{{- $external := include "millrace.external" . | fromYaml }}
 {{- $scheme := ternary "HTTPS" "HTTP" $secured }}
 {{- /* A decommissioned node refuses to start, so a pod that is ready may still have the only copy of some records. */}}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
@@ -33,6 +34,10 @@ spec:
         {{- include "millrace.labels" . | nindent 8 }}
       annotations:
         checksum/settings: {{ include "millrace.properties" . | sha256sum | quote }}
+        {{- with $external.pods }}
+        # The addresses of all pods follow from that of the first, so scaling restarts no pod.
+        checksum/external: {{ first . | toJson | sha256sum | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -90,12 +95,20 @@ spec:
                   fieldPath: metadata.labels['{{ .Values.zones.label }}']
             - {name: MILLRACE_DATA, value: /var/lib/millrace}
             - {name: MILLRACE_OPTS, value: {{ .Values.javaOptions | quote }}}
+            {{- if $external }}
+            - {name: MILLRACE_LISTENERS, value: "SASL_SSL://0.0.0.0:9092,EXTERNAL://0.0.0.0:9093"}
+            - {name: MILLRACE_LISTENER_SECURITY_PROTOCOL_MAP, value: "SASL_SSL:SASL_SSL,EXTERNAL:SASL_SSL"}
+            - {name: MILLRACE_ADVERTISED_LISTENERS_FILE, value: "/run/millrace/etc/$(POD_NAME).listeners"}
+            {{- else }}
             - {name: MILLRACE_LISTEN, value: "0.0.0.0:9092"}
             - {name: MILLRACE_ADVERTISED_LISTEN, value: "$(POD_NAME).{{ include "millrace.domain" . }}:9092"}
+            {{- if $secured }}
+            - {name: MILLRACE_LISTEN_PROTOCOL, value: SASL_SSL}
+            {{- end }}
+            {{- end }}
             - {name: MILLRACE_CLUSTER_LISTEN, value: "0.0.0.0:9094"}
             - {name: MILLRACE_HTTP_LISTEN, value: "0.0.0.0:8083"}
             {{- if $secured }}
-            - {name: MILLRACE_LISTEN_PROTOCOL, value: SASL_SSL}
             - {name: MILLRACE_HTTP_ENCRYPT, value: "true"}
             - {name: MILLRACE_SSL_CERTIFICATE, value: /run/millrace/tls/tls.crt}
             - {name: MILLRACE_SSL_KEY, value: /run/millrace/tls/tls.key}
@@ -115,6 +128,12 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: cluster, containerPort: 9094}
             - {name: rest, containerPort: 8083}
+            {{- with include "millrace.sqlPort" . }}
+            - {name: sql, containerPort: {{ . }}}
+            {{- end }}
+            {{- if $external }}
+            - {name: external, containerPort: 9093}
+            {{- end }}
           # A node is live while it recovers its logs or waits for the others, so no probe has to allow time for that.
           startupProbe:
             httpGet: {path: /health/live, port: rest, scheme: {{ $scheme }}}

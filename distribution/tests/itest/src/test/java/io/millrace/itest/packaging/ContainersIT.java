@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.itest.support.CutProxy;
 import io.millrace.itest.support.HostNetwork;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Suite;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -21,16 +24,19 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -50,6 +56,8 @@ class ContainersIT {
     private static final int ADDRESSES = 7;
     /** Any user that is not root. */
     private static final int IMAGE_USER = 10_002;
+    /** Stands for a machine of the Kubernetes cluster. Unlike 127.0.0.1, it is in no certificate by default. */
+    private static final String MACHINE = "127.0.2.1";
 
     private record Running(Container container, Process process, Path output) {}
 
@@ -73,7 +81,7 @@ class ContainersIT {
         }
     }
 
-    private static void assumeInstalled(String program) {
+    static void assumeInstalled(String program) {
         assumeTrue(
                 Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                         .anyMatch(bin -> Files.isExecutable(Path.of(bin, program))),
@@ -181,6 +189,112 @@ class ContainersIT {
     }
 
     @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void upgradesOpenThePodsToStockClientsOutsideAndKeepThoseInside() throws Exception {
+        assumeInstalled("helm");
+        assumeInstalled("kube-apiserver");
+        network = HostNetwork.create(10, "the Helm chart");
+        HostNetwork.Host client = network.host(usedAddresses++);
+        List<HelmRelease> revisions = new ArrayList<>();
+        try (ApiServer server = new ApiServer(directory)) {
+            server.start();
+            for (String values : List.of(
+                    "replicas=3",
+                    "external.type=NodePort,external.host=" + MACHINE + ",external.rest=true,external.sql=true",
+                    "external.type=LoadBalancer,external.host=,external.domain=shop.test,networkPolicy.enabled=true,"
+                            + "external.sourceRanges={203.0.113.0/24},settings.sql\\.listen=0.0.0.0:5432")) {
+                revisions.add(HelmRelease.upgrade(directory, server, HelmRelease.CHART, values));
+            }
+        }
+        release = revisions.getFirst();
+        // The clients keep what they got after the installation.
+        Path ca = Files.writeString(directory.resolve("ca.crt"), release.secret("millrace-tls", "ca.crt"));
+        ServiceClient admin = new ServiceClient(ca.toString(), release.secret("millrace-users", "admin"));
+        publishNames();
+        for (int pod = 0; pod < 3; pod++) {
+            startPod(pod);
+        }
+        publishNames();
+        awaitReady(0, 1, 2);
+
+        rollTo(revisions.get(1));
+        assertThat(useServices(client, admin, "nodeport", MACHINE, 30_010, 30_011, 30_012))
+                .containsExactlyInAnyOrder(MACHINE + ":30013", MACHINE + ":30014", MACHINE + ":30015");
+
+        rollTo(revisions.get(2));
+        assertThat(useServices(client, admin, "balancer", "millrace.shop.test", 9092, 8083, 6875))
+                .containsExactlyInAnyOrder(
+                        "millrace-0.shop.test:9092", "millrace-1.shop.test:9092", "millrace-2.shop.test:9092");
+        assertThat(useServices(client, admin, "inside", "millrace.shop.svc", 9092, 8083, 6875))
+                .containsExactlyInAnyOrder(
+                        release.hostName(0) + ":9092", release.hostName(1) + ":9092", release.hostName(2) + ":9092");
+    }
+
+    private void rollTo(HelmRelease next) throws Exception {
+        release = next;
+        for (int pod = 2; pod >= 0; pod--) {
+            Process stopping = running.remove(pod).process;
+            stopping.destroy();
+            assertThat(stopping.waitFor()).isZero();
+            startPod(pod);
+            publishNames();
+            awaitReady(0, 1, 2);
+        }
+    }
+
+    /**
+     * Runs a {@link ServiceClient} with a forwarder for each port of each Service. Only a client inside Kubernetes can
+     * resolve the names of the pods.
+     *
+     * @param ports of Kafka, REST and SQL
+     * @return the addresses that the nodes advertised to it
+     */
+    private List<String> useServices(
+            HostNetwork.Host client, ServiceClient admin, String topic, String host, int... ports) throws Exception {
+        StringBuilder names = new StringBuilder(host.endsWith(".svc") ? Files.readString(hosts()) : "");
+        List<String> forwards = new ArrayList<>();
+        for (JsonNode service : release.objects("Service")) {
+            String address = "127.0.1." + (forwards.size() + 1);
+            String name = service.at("/metadata/annotations/external-dns.alpha.kubernetes.io~1hostname")
+                    .asText(service.at("/metadata/name").asText() + ".shop.svc");
+            names.append(address + " " + name + "\n");
+            for (JsonNode port : service.at("/spec/ports")) {
+                forwards.add((port.has("nodePort")
+                                ? MACHINE + ":" + port.get("nodePort")
+                                : address + ":" + port.get("port"))
+                        + ":" + pod(release.selectedPod(service)).host().address()
+                        + ":" + port.path("targetPort").asInt(port.path("port").asInt()));
+            }
+        }
+        List<String> command = new ArrayList<>(client.command());
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djdk.net.hosts.file=" + Files.writeString(directory.resolve("client-hosts"), names),
+                "--class-path=" + System.getProperty("java.class.path"),
+                ServiceClient.class.getName(),
+                admin.ca(),
+                admin.password(),
+                topic));
+        IntStream.of(ports).forEach(port -> command.add(host + ":" + port));
+        command.addAll(forwards);
+        List<String> seen = succeeded(Result.of(Duration.ofMinutes(4), command, Map.of()))
+                .lines()
+                .toList();
+        assertThat(seen)
+                .contains(
+                        "consumed [r0, r1, r2]",
+                        "REST anonymous 401, admin 200",
+                        "SQL rows 3",
+                        "SQL wrong password 28P01",
+                        "SQL without TLS 28000");
+        return seen.stream()
+                .filter(line -> line.startsWith("node "))
+                .map(line -> line.substring("node ".length()))
+                .toList();
+    }
+
+    @Test
     void theServicesOfTheComposeFileFormASecuredCluster() throws Exception {
         assumeInstalled("docker-compose");
         network = HostNetwork.create(4, "the Compose file");
@@ -211,6 +325,24 @@ class ContainersIT {
         }
         succeeded(pod(1).run("millrace produce orders tea"));
         assertThat(succeeded(pod(3).run("millrace consume orders"))).contains("tea");
+
+        JsonNode sql = services.at("/millrace-2/ports/2");
+        Path tls = named.get("etc").resolve("tls");
+        Properties admin = new Properties();
+        admin.load(new StringReader(Files.readString(tls.resolve("admin.properties"))));
+        String password = admin.getProperty("sasl.jaas.config").replaceFirst(".*password=\"(.*)\".*", "$1");
+        try (CutProxy published = CutProxy.at(
+                        sql.path("host_ip").asText(),
+                        0,
+                        pod(2).host().address(),
+                        sql.path("target").asInt());
+                SqlConnection session = new SqlConnection(DriverManager.getConnection(
+                        "jdbc:postgresql://localhost:" + published.port() + "/millrace?sslmode=verify-full&sslrootcert="
+                                + tls.resolve("ca.crt"),
+                        "admin",
+                        password))) {
+            assertThat(session.run("SELECT count(*) FROM orders")).containsExactly("1");
+        }
     }
 
     private Container service(JsonNode service, Map<String, Path> named) throws IOException {
@@ -320,7 +452,7 @@ class ContainersIT {
         }
     }
 
-    private static SSLContext trusting(Path ca) throws IOException, GeneralSecurityException {
+    static SSLContext trusting(Path ca) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         try (InputStream in = Files.newInputStream(ca)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.itest.support.HostNetwork;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
@@ -18,12 +19,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** The objects that {@code helm template} renders, and what a kubelet would make of their pod template. */
 record HelmRelease(List<JsonNode> objects) {
 
     static final Path CHART = Millrace.home().resolve("helm/millrace");
-    private static final String NAMESPACE = "shop";
+    static final String NAMESPACE = "shop";
     /** A chart that prints a file's YAML documents as JSON, which saves the tests a YAML library. */
     private static final String TO_JSON = """
         {{- range regexSplit "(?m)^---$" (.Files.Get "rendered") -1 }}
@@ -42,7 +44,18 @@ record HelmRelease(List<JsonNode> objects) {
 
     /** @param values as for {@code --set} */
     static HelmRelease render(Path directory, String values) throws IOException, InterruptedException {
-        Result rendered = helm("template", "millrace", CHART.toString(), "--namespace", NAMESPACE, "--set", values);
+        return of(directory, helm("template", "millrace", CHART.toString(), "--namespace", NAMESPACE, "--set", values));
+    }
+
+    /** Installs or upgrades the release, so that the server validates it and the chart sees the earlier secrets. */
+    static HelmRelease upgrade(Path directory, ApiServer server, Path chart, String values)
+            throws IOException, InterruptedException {
+        Result upgraded = server.upgrade(chart, values);
+        assertThat(upgraded.exitCode()).as(upgraded.output()).isZero();
+        return of(directory, server.run("helm get manifest millrace"));
+    }
+
+    private static HelmRelease of(Path directory, Result rendered) throws IOException, InterruptedException {
         assertThat(rendered.exitCode()).as(rendered.output()).isZero();
         Path converter = Files.createTempDirectory(directory, "converter");
         Files.writeString(converter.resolve("Chart.yaml"), "apiVersion: v2\nname: json\nversion: 1.0.0\n");
@@ -59,11 +72,35 @@ record HelmRelease(List<JsonNode> objects) {
     }
 
     JsonNode object(String kind, String name) {
-        return objects.stream()
-                .filter(object -> object.path("kind").asText().equals(kind)
-                        && object.at("/metadata/name").asText().equals(name))
+        return objects(kind).stream()
+                .filter(object -> object.at("/metadata/name").asText().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("the chart has no " + kind + " " + name));
+    }
+
+    List<JsonNode> objects(String kind) {
+        return objects.stream()
+                .filter(object -> object.path("kind").asText().equals(kind))
+                .toList();
+    }
+
+    String secret(String name, String key) {
+        String encoded = object("Secret", name).path("data").path(key).asText();
+        return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+    }
+
+    /** The first pod that has all the labels that a Service selects. */
+    int selectedPod(JsonNode service) {
+        return IntStream.range(0, statefulSet().path("replicas").asInt())
+                .filter(pod -> {
+                    ObjectNode labels =
+                            statefulSet().at("/template/metadata/labels").deepCopy();
+                    labels.put("statefulset.kubernetes.io/pod-name", "millrace-" + pod);
+                    return labels.properties()
+                            .containsAll(service.at("/spec/selector").properties());
+                })
+                .findFirst()
+                .orElseThrow();
     }
 
     JsonNode statefulSet() {

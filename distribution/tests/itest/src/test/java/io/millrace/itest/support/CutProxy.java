@@ -19,13 +19,15 @@ public final class CutProxy implements AutoCloseable {
     private static final String LOCAL = "127.0.0.1";
 
     private final ServerSocket listener;
+    private final String targetAddress;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile Duration delay = Duration.ZERO;
     private volatile boolean down;
 
-    private CutProxy(ServerSocket listener, int target) {
+    private CutProxy(ServerSocket listener, String targetAddress, int target) {
         this.listener = listener;
+        this.targetAddress = targetAddress;
         this.target = target;
     }
 
@@ -36,7 +38,13 @@ public final class CutProxy implements AutoCloseable {
 
     /** As {@link #to}, for clients that expect the server at a fixed loopback address and port. */
     public static CutProxy at(String address, int port, int target) throws IOException {
-        CutProxy proxy = new CutProxy(new ServerSocket(port, 50, InetAddress.ofLiteral(address)), target);
+        return at(address, port, LOCAL, target);
+    }
+
+    /** @param targetAddress that of a host of a {@link HostNetwork} */
+    public static CutProxy at(String address, int port, String targetAddress, int target) throws IOException {
+        CutProxy proxy =
+                new CutProxy(new ServerSocket(port, 50, InetAddress.ofLiteral(address)), targetAddress, target);
         Thread.ofVirtual().name("proxy").start(proxy::accept);
         return proxy;
     }
@@ -63,7 +71,7 @@ public final class CutProxy implements AutoCloseable {
             return;
         }
         try {
-            Socket server = new Socket(LOCAL, target);
+            Socket server = new Socket(targetAddress, target);
             open.add(server);
             Thread.ofVirtual().start(() -> forward(server, client));
             forward(client, server);
