@@ -6,9 +6,10 @@
   <artifactId>millrace-console</artifactId>
   <name>Millrace web console</name>
   <properties>
-    <!-- The web console's libraries, unmodified: templates (BSD-3-Clause) and charts (MIT). -->
+    <!-- The web console's libraries, unmodified: templates (BSD-3-Clause), charts (MIT) and the SQL editor (MIT). -->
     <lit.version>3.3.2</lit.version>
     <uplot.version>1.6.30</uplot.version>
+    <codemirror.version>5.65.19</codemirror.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
@@ -21,6 +22,7 @@
     <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>${lit.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>${codemirror.version}</version><scope>provided</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -40,6 +42,8 @@
                   <excludes>**/development/**,**/node/**</excludes></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version>
                   <includes>**/uPlot.esm.js,**/uPlot.min.css,**/LICENSE</includes></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>${codemirror.version}</version>
+                  <includes>**/lib/codemirror.*,**/mode/sql/sql.js,**/addon/hint/show-hint.*,**/addon/edit/matchbrackets.js,**/addon/display/placeholder.js,**/LICENSE</includes></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

@@ -67,6 +67,7 @@
 
     <extract-one to="avro-NOTICE.txt" jar="system/*/millrace-schemas-*.jar" entry="META-INF/NOTICE"/>
     <extract-one to="checker-qual-LICENSE.txt" jar="lib/capture/checker-qual-*.jar" entry="META-INF/LICENSE.txt"/>
+    <extract-one to="codemirror-LICENSE.txt" jar="system/*/millrace-console-*.jar" entry="page/lib/codemirror/LICENSE"/>
     <extract-one to="commons-net-NOTICE.txt" dir="${sources}" jar="kafka-clients-*.jar" entry="META-INF/NOTICE.txt"/>
     <extract-one to="felix-scr-LICENSE.txt" jar="system/*/org.apache.felix.scr-*.jar" entry="META-INF/LICENSE"/>
     <extract-one to="jakarta-rest-LICENSE.txt" jar="lib/capture/jakarta.ws.rs-api-*.jar" entry="META-INF/LICENSE.md"/>
