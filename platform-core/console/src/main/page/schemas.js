@@ -4,12 +4,12 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link} from './address.js';
 import {diffLines} from './diff.js';
 import {get, path} from './platform.js';
+import {TYPES, inPath, register, remove} from './schema-actions.js';
 import {filterField, matches, noMatch, table} from './table.js';
 import {View, breadcrumbs, empty, tabs} from './view.js';
 
 const POLL_INTERVAL_MS = 10_000;
 const MAX_ROWS = 500;
-const TYPES = {AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema'};
 
 const typeName = version => TYPES[version.schemaType ?? 'AVRO'];
 
@@ -33,14 +33,14 @@ export class Subjects extends View {
   }
 
   draw() {
-    return html`<header>${breadcrumbs(['Schemas'])}${filterField('Search subjects')}</header>
+    return html`<header>${breadcrumbs(['Schemas'])}${filterField('Search subjects')}
+        <button class="main" @click=${() => register({}, subject => void (location.hash = link('schemas', subject)))}>Register schema</button></header>
       ${this.statusMessage()}${this.#latest ? this.#list() : nothing}`;
   }
 
   #list() {
     if (this.#latest.length === 0) {
-      return empty('No schemas yet.', html`<p class="hint">Serializers register them at this node’s URL. Or run
-        <code>millrace schema register orders-value order.avsc</code>.</p>`);
+      return empty('No schemas yet.', html`<p class="hint">Serializers register them at this node’s URL, or you can register one here.</p>`);
     }
     const shown = this.#latest.filter(version => matches(version.subject));
     return html`${shown.length === 0 ? empty(noMatch('subject')) : table([
@@ -55,28 +55,44 @@ export class Subjects extends View {
 
 export class Subject extends View {
   #name;
+  #selected;
   #loaded = null;
 
   /** @param {string} [selected] a version number; the latest by default */
   constructor(name, selected) {
     super();
     this.#name = name;
-    // A browser would resolve the path segments . and .., so the subject is qualified with the default context.
-    const subject = `:.:${name}`;
+    this.#selected = selected;
+    this.watch(() => this.#load(), POLL_INTERVAL_MS);
+  }
+
+  async #load() {
+    const subject = inPath(this.#name);
     const fetchVersion = number => get(path('subjects', subject, 'versions', number));
-    this.watch(async () => {
-      const numbers = await get(path('subjects', subject, 'versions'));
-      const number = Number(selected ?? numbers.at(-1));
-      const earlier = numbers.findLast(other => other < number);
-      const [version, previous, config] = await Promise.all([
-        fetchVersion(number), earlier && fetchVersion(earlier), get(`${path('config', subject)}?defaultToGlobal=true`)]);
-      const lines = diffLines(schemaText(previous ?? version), schemaText(version));
-      this.#loaded = {numbers, version, previous, lines, level: config.compatibilityLevel};
-    }, POLL_INTERVAL_MS);
+    const numbers = await get(path('subjects', subject, 'versions'));
+    const number = Number(this.#selected ?? numbers.at(-1));
+    const earlier = numbers.findLast(other => other < number);
+    const [version, previous, config] = await Promise.all([
+      fetchVersion(number), earlier && fetchVersion(earlier), get(`${path('config', subject)}?defaultToGlobal=true`)]);
+    const lines = diffLines(schemaText(previous ?? version), schemaText(version));
+    this.#loaded = {numbers, version, previous, lines, level: config.compatibilityLevel};
+  }
+
+  async #showLatest() {
+    if (this.#selected === undefined) {
+      await this.attempt(() => this.#load());
+    } else {
+      location.hash = link('schemas', this.#name);
+    }
   }
 
   draw() {
-    return html`${breadcrumbs(['Schemas', link('schemas')], [this.#name])}${this.statusMessage()}${this.#loaded ? this.#version() : nothing}`;
+    const {numbers, version} = this.#loaded ?? {};
+    const onDeleted = isAll => isAll || numbers.length === 1 ? void (location.hash = link('schemas')) : this.#showLatest();
+    return html`<header>${breadcrumbs(['Schemas', link('schemas')], [this.#name])}
+        <button ?disabled=${!version} @click=${() => register({...version, subject: this.#name, schema: schemaText(version)}, () => this.#showLatest())}>New version</button>
+        <button class="risky" ?disabled=${!version} @click=${() => remove(this.#name, version.version, onDeleted)}>Delete</button></header>
+      ${this.statusMessage()}${version ? this.#version() : nothing}`;
   }
 
   #version() {
