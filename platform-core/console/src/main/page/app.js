@@ -15,15 +15,16 @@ import {Group, Groups} from './groups.js';
 import {Job, Jobs} from './jobs.js';
 import {Message} from './message.js';
 import {unreachableSince} from './platform.js';
-import {Copies} from './copies.js';
+import {Copies, Copy} from './copies.js';
 import {Mirrors} from './mirrors.js';
 import {Plugin, Plugins} from './plugins.js';
+import {Queue, Queues} from './queues.js';
 import {Subject, Subjects} from './schemas.js';
 import {userMenu} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PAGES = {'': 'Flow', topics: 'Topics', sql: 'SQL', groups: 'Consumers', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', mirrors: 'Mirrors', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
+const PAGES = {'': 'Flow', topics: 'Topics', sql: 'SQL', groups: 'Consumers', queues: 'Queues', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', mirrors: 'Mirrors', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
   nodes: 'Nodes'};
 
 let view = {draw: () => nothing, close: () => {}};
@@ -35,12 +36,13 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case '': return new Flow();
     case 'topics': return name === undefined ? new Topics() : offset === undefined ? new Topic(name, part) : new Message(name, partition, offset);
     case 'groups': return name === undefined ? new Groups() : new Group(name);
+    case 'queues': return name === undefined ? new Queues() : new Queue(name);
     case 'schemas': return name === undefined ? new Subjects() : new Subject(name, part);
     case 'connectors': return name === undefined ? new Connectors() : new Connector(name, part);
     case 'new': return part === undefined ? new NewConnector() : new ConnectorForm({className: part});
     case 'edit': return new ConnectorForm({name: part});
     case 'jobs': return name === undefined ? new Jobs() : new Job(name, part);
-    case 'copies': return new Copies();
+    case 'copies': return name === undefined ? new Copies() : new Copy(name);
     case 'mirrors': return new Mirrors();
     case 'plugins': return name === undefined ? new Plugins() : new Plugin(name);
     case 'access': return new Access();
@@ -97,7 +99,7 @@ function toggleTheme() {
 
 addEventListener('keydown', event => {
   // The / key focuses the search field, as on many sites.
-  if (event.key === '/' && !event.target.closest('input, textarea, select, dialog')) {
+  if (event.key === '/' && !event.target.closest('input, textarea, select, dialog, [contenteditable]')) {
     const find = document.querySelector('main input[type=search]');
     if (find) {
       event.preventDefault();

@@ -9,10 +9,11 @@ import {reset} from './reset.js';
 import {filterField, matches, noMatch, table} from './table.js';
 import {View, empty, state, breadcrumbs} from './view.js';
 
-const groupsPath = (...parts) => path('console', 'data', 'groups', ...parts);
+export const groupsPath = (...parts) => path('console', 'data', 'groups', ...parts);
+/** A share group has pages of its own. */
+export const isQueue = group => group.type === 'Share';
 /** A group that only commits offsets has no protocol. */
 const typeOf = group => group.protocol || 'consumer';
-/** A share group reports its lag, which excludes records that were acknowledged out of order. */
 const lagOf = partition => partition.lag ?? (partition.offset === undefined || partition.end === null ? null : Math.max(0, partition.end - partition.offset));
 
 const GROUP_COLUMNS = [
@@ -31,7 +32,7 @@ const PARTITION_COLUMNS = [
   {title: 'Lag', kind: 'number', value: lagOf, cell: partition => count(lagOf(partition))},
   {title: 'Member', value: partition => partition.member},
 ];
-const MEMBER_COLUMNS = [
+export const MEMBER_COLUMNS = [
   {title: 'Client ID', value: member => member.client, cell: member => html`<span title=${member.id}>${member.client}</span>`},
   {title: 'Host', value: member => member.host.replace(/^\//, '')},
   {title: 'Partitions', kind: 'number', value: member => member.partitions},
@@ -44,7 +45,8 @@ export class Groups extends View {
   constructor() {
     super();
     this.watch(async () => {
-      ({groups: this.#groups, problems: this.#problems} = await get(groupsPath()));
+      const {groups, problems} = await get(groupsPath());
+      [this.#groups, this.#problems] = [groups.filter(group => !isQueue(group)), problems];
     });
   }
 
@@ -67,7 +69,12 @@ export class Group extends View {
   }
 
   async #load() {
-    this.#group = await get(groupsPath(this.#id));
+    const group = await get(groupsPath(this.#id));
+    if (!isQueue(group)) {
+      this.#group = group;
+    } else if (this.isOpen) {
+      location.replace(link('queues', this.#id));
+    }
   }
 
   draw() {
@@ -95,7 +102,7 @@ export class Group extends View {
 
 function membership(group) {
   if (group.members === null) {
-    return ['consumer', 'share', 'streams'].includes(typeOf(group)) ? 'The assignments of its members cannot be read.' : `A group of type ${typeOf(group)}, not a consumer group. Its members are not shown.`;
+    return ['consumer', 'streams'].includes(typeOf(group)) ? 'The assignments of its members cannot be read.' : `A group of type ${typeOf(group)}, not a consumer group. Its members are not shown.`;
   }
   return group.members.length ? plural(group.members.length, 'member') : 'No active members';
 }

@@ -5,7 +5,7 @@ import {link, parameter, setParameters} from './address.js';
 import {redraw} from './draw.js';
 import {get, unlessForbidden} from './platform.js';
 
-const PAGES = {copy: 'copies', mirror: 'mirrors', queue: 'groups', connector: 'connectors', job: 'jobs', topic: 'topics', group: 'groups'};
+const PAGES = {copy: 'copies', mirror: 'mirrors', queue: 'queues', connector: 'connectors', job: 'jobs', topic: 'topics', group: 'groups'};
 const PLATFORM_TOPIC = /^(__|_sql_|_schemas(-highest-id)?$|_dek_registry_keys$)/;
 
 /** @typedef {{kind: string, name: string}} Ref */

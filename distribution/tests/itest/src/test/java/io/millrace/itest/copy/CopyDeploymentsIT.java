@@ -187,6 +187,7 @@ class CopyDeploymentsIT extends CopyFixture {
             browser.awaitText("There are no database copies.");
             create();
             awaitState("streaming");
+            browser.click(source.name());
             browser.await("document.querySelector('progress[aria-label=\"Snapshot of public.t\"]')?.value === 1");
             source.run("CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY)");
             browser.awaitText("it is unlogged");

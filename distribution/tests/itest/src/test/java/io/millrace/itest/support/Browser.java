@@ -297,6 +297,32 @@ public final class Browser implements AutoCloseable, WebSocket.Listener {
                 Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
     }
 
+    /** Presses a key, such as {@code Tab} or {@code Ctrl+Enter}, in the element that has the focus. */
+    public void key(String keys) {
+        String key = keys.replace("Ctrl+", "");
+        int code = Map.of("Tab", 9, "Enter", 13, "Escape", 27, "Space", 32, "A", 65)
+                .get(key);
+        int modifiers = keys.startsWith("Ctrl+") ? 2 : 0;
+        for (String type : List.of("rawKeyDown", "keyUp")) {
+            send(
+                    "Input.dispatchKeyEvent",
+                    Map.of("type", type, "key", key, "windowsVirtualKeyCode", code, "modifiers", modifiers));
+        }
+    }
+
+    /** Types into the element that has the focus. */
+    public void insert(String text) {
+        send("Input.insertText", Map.of("text", text));
+    }
+
+    /** Replaces the text of the SQL editor, whose field holds only the selection. */
+    public void typeSql(String text) {
+        await("document.getElementById('statement') !== null");
+        value("document.getElementById('statement').focus()");
+        key("Ctrl+A");
+        insert(text);
+    }
+
     /** The page renders once per frame, so a dialog that the last click opened exists after this call. */
     private void awaitFrame() {
         value("new Promise(drawn => requestAnimationFrame(() => drawn(true)))");
