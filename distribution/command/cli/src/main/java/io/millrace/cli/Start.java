@@ -85,8 +85,10 @@ final class Start implements Callable<Integer> {
             return 0;
         }
         StartedNodes.ofUser().add(options.data());
-        System.out.printf("Millrace ready in %d ms, %s %s, REST on %s, data in %s%n", platform.startupMillis(),
-                platform.isRemote() ? "on the Kafka cluster at" : "Kafka protocol on", platform.listen(), Instance.url(platform.http()), options.data());
+        // One write, because a background start shows the output as soon as it has the first line.
+        System.out.print(String.format("Millrace ready in %d ms, %s %s, REST on %s, data in %s%n%s", platform.startupMillis(),
+                platform.isRemote() ? "on the Kafka cluster at" : "Kafka protocol on", platform.listen(), Instance.url(platform.http()), options.data(),
+                platform.sql().map(address -> "SQL for PostgreSQL clients on " + address + "\n").orElse("")));
         platform.awaitStop();
         return 0;
     }

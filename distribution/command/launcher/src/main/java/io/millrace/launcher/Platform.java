@@ -12,12 +12,15 @@ import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.felix.framework.Felix;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
@@ -312,6 +315,13 @@ public final class Platform {
         ServiceReference<?>[] kernel = context == null ? null : allOf(context, PLUGIN_MANAGER);
         Object listening = kernel == null ? null : kernel[0].getProperty(HTTP_ADDRESS);
         return listening == null ? values.getOrDefault("http.listen", "") : listening.toString();
+    }
+
+    /** Returns where PostgreSQL clients connect; empty if the node does not listen for them. */
+    public Optional<String> sql() {
+        ServiceReference<?>[] resources = allOf(framework.getBundleContext(), "io.millrace.api.http.HttpResource");
+        return Stream.ofNullable(resources).flatMap(Stream::of).map(resource -> (String) resource.getProperty("millrace.sql.address"))
+                .filter(Objects::nonNull).findFirst();
     }
 
     /** @return null if there is none */

@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.Set;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.util.tracker.ServiceTracker;
 
 /** {@code GET /status}: what runs on this node and how it fares. {@code GET /status/kafka}: its Kafka cluster. */
@@ -34,6 +35,8 @@ public final class StatusResource implements HttpResource, AutoCloseable {
             .on("GET /status/kafka", AUTHENTICATED, (self, _, _) -> self.kafka()));
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final String SQL_ADDRESS = "millrace.sql.address";
 
     private final BundleContext context;
     private final PluginManager plugins;
@@ -142,6 +145,12 @@ public final class StatusResource implements HttpResource, AutoCloseable {
         Broker broker = brokers.getService();
         if (broker != null) {
             listen.put("kafka", broker.advertised());
+        }
+        try {
+            context.getServiceReferences(HttpResource.class, "(" + SQL_ADDRESS + "=*)")
+                    .forEach(resource -> listen.put("sql", (String) resource.getProperty(SQL_ADDRESS)));
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -12,9 +12,11 @@ import io.millrace.sql.wire.Authenticator;
 import io.millrace.sql.wire.SqlServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,8 @@ public final class SqlEndpoints implements AutoCloseable {
     private static final String LISTEN = "sql.listen";
     private static final String AUTHENTICATION = "sql.authentication";
     private static final String MEMORY = "sql.query.memory.bytes";
+    /** The service property from which the launcher and the node's status take the address. */
+    private static final String ADDRESS = "millrace.sql.address";
 
     private final SqlResource resource;
     /** Null if the node does not listen. */
@@ -62,7 +66,13 @@ public final class SqlEndpoints implements AutoCloseable {
         // Without a broker there are no users, and an open port could bypass the authentication of the REST API.
         server = reference == null && !given ? null : listen(config.get(LISTEN), given, authenticator, sessions);
         resource = new SqlResource(sessions, authenticator::credentialVersion);
-        context.registerService(HttpResource.class, resource, null);
+        Map<String, String> properties =
+                server == null ? Map.of() : Map.of(ADDRESS, address(config.get(LISTEN), server));
+        context.registerService(HttpResource.class, resource, FrameworkUtil.asDictionary(properties));
+    }
+
+    private static String address(String configured, SqlServer server) {
+        return configured.substring(0, configured.lastIndexOf(':') + 1) + server.port();
     }
 
     private static long positive(NodeConfig config, String key) {
@@ -112,7 +122,7 @@ public final class SqlEndpoints implements AutoCloseable {
         }
         try {
             SqlServer started = SqlServer.start(address, authenticator, sessions);
-            LOG.info("SQL for PostgreSQL clients at {}:{}", value.substring(0, value.lastIndexOf(':')), started.port());
+            LOG.info("SQL for PostgreSQL clients at {}", address(value, started));
             return started;
         } catch (IOException e) {
             if (given) {

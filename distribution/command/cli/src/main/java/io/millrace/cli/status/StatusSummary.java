@@ -101,7 +101,8 @@ public final class StatusSummary {
         lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up "
                 + formatDuration(Duration.ofMillis(uptime)));
         lines.add((listen.get("kafka") == null ? "" : "Kafka protocol on " + listen.get("kafka") + ", ") + "REST on "
-                + (http.contains("://") ? http : "http://" + http));
+                + (http.contains("://") ? http : "http://" + http)
+                + (listen.get("sql") == null ? "" : ", SQL on " + listen.get("sql")));
         if (data != null) {
             lines.add("data in " + data);
         }
