@@ -130,6 +130,11 @@ final class BoundedParser extends SqlParser {
         if (feature.isPresent()) {
             return SqlException.unsupported(feature.get()).at(position);
         }
+        if (OtherSyntax.isEmitChanges(tokens, token.getTokenIndex())) {
+            return SqlState.FEATURE_NOT_SUPPORTED.error(
+                    "EMIT CHANGES is not supported; use SUBSCRIBE to follow a table, source or materialized view",
+                    position);
+        }
         if (token.getType() == Token.EOF) {
             return SqlState.SYNTAX_ERROR.error("syntax error at end of input", position);
         }

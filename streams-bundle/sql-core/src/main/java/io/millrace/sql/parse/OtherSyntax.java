@@ -116,6 +116,11 @@ final class OtherSyntax {
         return Optional.empty();
     }
 
+    /** Whether the parser stopped at ksqlDB's clause for a continuous query. */
+    static boolean isEmitChanges(List<Token> tokens, int error) {
+        return text(tokens, Math.max(0, error - 1), error + 2, error).matches(".*(»EMIT |EMIT »)CHANGES .*");
+    }
+
     private static String text(List<Token> tokens, int from, int to, int error) {
         return tokens.stream()
                 .filter(token -> token.getType() != Token.EOF)

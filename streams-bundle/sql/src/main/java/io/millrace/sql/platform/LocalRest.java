@@ -138,9 +138,15 @@ public record LocalRest(Node node) {
         JsonNode json = StoredJson.tree(answer[0].body().length == 0 ? "{}" : new String(answer[0].body(), UTF_8));
         if (status >= 300) {
             throw (status == 400 ? SqlState.INVALID_OBJECT_DEFINITION : SqlState.SYSTEM_ERROR)
-                    .error(json.path("message").asText());
+                    .error(withoutValidationFrame(json.path("message").asText()));
         }
         return Optional.of(json);
+    }
+
+    /** Connect puts the errors of a connector's settings between two lines that are of no use in SQL. */
+    private static String withoutValidationFrame(String message) {
+        return message.replaceFirst(
+                "(?s)^Connector configuration is invalid[^\n]*\n(.*)\nYou can also find[^\n]*$", "$1");
     }
 
     private HttpAnswer send(HttpCall call) {
