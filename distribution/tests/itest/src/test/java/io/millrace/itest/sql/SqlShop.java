@@ -51,8 +51,17 @@ final class SqlShop implements AutoCloseable {
         source.run(example.get(1).replace("MATERIALIZED ", ""));
     }
 
+    int port() {
+        return server.port();
+    }
+
     String url(String database) {
         return "postgresql://postgres:" + PASSWORD + "@127.0.0.1:" + server.port() + "/" + database;
+    }
+
+    /** Stops the server. The sessions of this object end with it. */
+    void stopServer() {
+        server.stop();
     }
 
     /** Opens another session on the source database. */
