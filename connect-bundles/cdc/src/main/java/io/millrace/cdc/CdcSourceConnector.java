@@ -88,6 +88,11 @@ public final class CdcSourceConnector extends SourceConnector {
         return CaptureConfig.streams(resting) ? SlotMonitor.start(resting) : () -> { };
     }
 
+    /** Found by name by the Millrace runtime. */
+    public List<String> connectorDatabases(Map<String, String> given) {
+        return List.of(CaptureConfig.address(CaptureConfig.toDebezium(given, Cluster.id())));
+    }
+
     /** What the connector captures, what it has made on the server, what its task does and what it was last told by Debezium. */
     public Map<String, Object> connectorDetails(Map<String, String> given) {
         return ConnectorDetails.of(CaptureConfig.toDebezium(given, Cluster.id()));

@@ -93,6 +93,11 @@ public final class JdbcSinkConnector extends SinkConnector {
         }
     }
 
+    /** Found by name by the Millrace runtime. */
+    public List<String> connectorDatabases(Map<String, String> settings) {
+        return List.of(new Endpoint(SinkConfig.URL, settings.get(SinkConfig.URL), "", "").location());
+    }
+
     @Override
     public String version() {
         return Database.version();

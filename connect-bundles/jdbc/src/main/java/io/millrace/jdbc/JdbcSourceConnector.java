@@ -1,6 +1,7 @@
 package io.millrace.jdbc;
 
 import io.millrace.database.plugin.Drivers;
+import io.millrace.jdbc.driver.Endpoint;
 import io.millrace.jdbc.source.SourceConfig;
 import io.millrace.jdbc.source.SqlErrors;
 import io.millrace.jdbc.source.TableSearch;
@@ -192,6 +193,11 @@ public final class JdbcSourceConnector extends SourceConnector {
     @Override
     public ConnectorTransactionBoundaries canDefineTransactionBoundaries(Map<String, String> settings) {
         return ConnectorTransactionBoundaries.UNSUPPORTED;
+    }
+
+    /** Found by name by the Millrace runtime. */
+    public List<String> connectorDatabases(Map<String, String> settings) {
+        return List.of(new Endpoint(SourceConfig.URL, settings.get(SourceConfig.URL), "", "").location());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.api.capture.ConnectorVariables;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineReporter;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
 import io.millrace.api.log.LocalLogs;
@@ -23,6 +24,7 @@ import io.millrace.connect.herder.ConnectMeters;
 import io.millrace.connect.herder.ConnectPlugins;
 import io.millrace.connect.herder.ConnectorFiles;
 import io.millrace.connect.herder.ConnectorFolder;
+import io.millrace.connect.herder.ConnectorReporter;
 import io.millrace.connect.herder.Node;
 import io.millrace.connect.herder.TaskHost;
 import io.millrace.connect.herder.TaskReports;
@@ -198,6 +200,7 @@ final class ConnectRuntime implements AutoCloseable {
         register(RecordConverters.class, new PluginConverters(node.catalog(), node.variables(), defaults(), configs::configs, statuses::topics));
         reconcile();
         register(HealthCheck.class, storedFiles);
+        register(PipelineReporter.class, new ConnectorReporter(leadership::herder, localLogs()));
         register(ConnectorVariables.class, value -> node.variables().resolve(Map.of("url", value)).values().get("url"));
         // The leader reports all tasks.
         register(HealthCheck.class, () -> leadership.herder() == null && host instanceof TaskHost tasks ? tasks.failingTasks() : List.of());

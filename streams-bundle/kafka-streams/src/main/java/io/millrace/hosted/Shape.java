@@ -16,7 +16,6 @@ import java.util.function.Function;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.TopologyDescription;
-import org.apache.kafka.streams.TopologyDescription.Subtopology;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder.TopicsInfo;
 
@@ -93,16 +92,16 @@ record Shape(Set<String> inputs, Collection<Set<String>> together, Map<String, S
     /** Topics of others that it writes to; those that a record chooses are not known. */
     Set<String> outputs() {
         Set<String> outputs = new TreeSet<>();
-        for (Subtopology part : description.subtopologies()) {
-            for (TopologyDescription.Node node : part.nodes()) {
-                if (node instanceof TopologyDescription.Sink sink && sink.topic() != null) {
-                    outputs.add(sink.topic());
-                }
-            }
-        }
-        // The description has the names of internal topics without the job's before them.
-        outputs.removeIf(topic -> topic.endsWith("-repartition") && kept.keySet().stream().anyMatch(internal -> internal.endsWith("-" + topic)));
+        // Unlike the description, these have the job's name before the names of internal topics.
+        builder.subtopologyToTopicsInfo().values().forEach(part -> outputs.addAll(part.sinkTopics));
+        outputs.removeAll(internalTopics());
         return outputs;
+    }
+
+    Set<String> internalTopics() {
+        Set<String> internal = new TreeSet<>(kept.keySet());
+        internal.removeAll(inputs);
+        return internal;
     }
 
     /** New state is made as it is needed; what is there must find its place. @return why {@code candidate} has none for it; empty if it has */

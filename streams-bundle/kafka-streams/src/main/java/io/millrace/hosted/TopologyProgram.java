@@ -195,6 +195,11 @@ final class TopologyProgram implements FlowProgram {
     }
 
     @Override
+    public Set<String> internalTopics() {
+        return shape.internalTopics();
+    }
+
+    @Override
     public Optional<String> problem(Program candidate) {
         return candidate instanceof TopologyProgram other ? shape.problem(other.shape) : Optional.of("it is written for a different stream engine");
     }

@@ -209,6 +209,11 @@ public final class BinlogSourceConnector extends SourceConnector {
         return ConnectorTransactionBoundaries.UNSUPPORTED;
     }
 
+    /** Found by name by the Millrace runtime. */
+    public List<String> connectorDatabases(Map<String, String> properties) {
+        return List.of(BinlogConfig.of(properties).url().location());
+    }
+
     @Override
     public String version() {
         return new PostgresConnector().version();

@@ -156,6 +156,10 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
     }
 
     String topic() {
+        return topic(name);
+    }
+
+    static String topic(String name) {
         return "millrace-copy-" + name;
     }
 

@@ -96,6 +96,26 @@ public final class CopyConnector extends SourceConnector {
         }
     }
 
+    /** Returns the source and the target as {@code host:port/database}. */
+    public List<String> connectorDatabases(Map<String, String> configs) {
+        CopySettings settings = CopyConfig.of(configs).settings();
+        return Stream.of(settings.source(), settings.target())
+                .map(database -> database.displayUrl().replaceFirst("^\\w+://", ""))
+                .toList();
+    }
+
+    /**
+     * Returns the copy's figures for {@code GET /pipeline}, at once and without quoting rows.
+     *
+     * @param configs has only the name
+     */
+    public Map<String, Object> connectorProgress(Map<String, String> configs) {
+        String name = configs.get("name");
+        Map<String, Object> progress = new HashMap<>(Map.of("topic", CopyConfig.topic(name)));
+        RunningCopy.find(name).ifPresent(copy -> progress.putAll(copy.progress()));
+        return progress;
+    }
+
     public Map<String, Object> connectorDetails(Map<String, String> configs) {
         CopyConfig config = CopyConfig.of(configs);
         Map<String, Object> details = new LinkedHashMap<>();

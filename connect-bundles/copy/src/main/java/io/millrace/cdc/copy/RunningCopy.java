@@ -181,23 +181,7 @@ final class RunningCopy implements HealthCheck {
         List<String> problems = new ArrayList<>(taskErrors.values());
         Map<String, Object> status = new LinkedHashMap<>();
         problems.addAll(problems(current));
-        status.put(
-                "state",
-                !problems.isEmpty()
-                        ? "stalled"
-                        : current == null
-                                ? "starting"
-                                : switch (current.phase()) {
-                                    case COPYING ->
-                                        current.status().isSettled()
-                                                        && migration
-                                                                .schemaWarnings()
-                                                                .isPresent()
-                                                ? "streaming"
-                                                : current.status().tables().isEmpty() ? "starting" : "snapshot";
-                                    case CUTTING_OVER -> "cutting_over";
-                                    case FINISHED -> "finished";
-                                });
+        status.put("state", problems.isEmpty() ? phase(current) : "stalled");
         status.put(
                 "healthy",
                 problems.isEmpty() && (current == null || current.status().incompleteTables() == 0));
@@ -213,6 +197,36 @@ final class RunningCopy implements HealthCheck {
         status.put("tables", current == null ? List.of() : current.status().tables());
         status.put("operation", operation);
         return status;
+    }
+
+    private String phase(Applier current) {
+        if (current == null) {
+            return "starting";
+        }
+        return switch (current.phase()) {
+            case COPYING ->
+                current.status().isSettled() && migration.schemaWarnings().isPresent()
+                        ? "streaming"
+                        : current.status().tables().isEmpty() ? "starting" : "snapshot";
+            case CUTTING_OVER -> "cutting_over";
+            case FINISHED -> "finished";
+        };
+    }
+
+    /** Its problem is the first of the {@link #findings}. The delay is unknown until every table has its snapshot. */
+    Map<String, Object> progress() {
+        Applier current = applier();
+        boolean stuck = !taskErrors.isEmpty() || !problems(current).isEmpty();
+        String phase = phase(current);
+        Map<String, Object> progress = new HashMap<>(Map.of("state", stuck ? "stalled" : phase, "stuck", stuck));
+        findings().stream().findFirst().ifPresent(finding -> progress.put("problem", finding.detail()));
+        if (current != null) {
+            progress.put("rows", current.status().writtenRows());
+            if (taskErrors.isEmpty() && !phase.equals("starting") && !phase.equals("snapshot")) {
+                progress.put("delay_ms", current.status().lag().toMillis());
+            }
+        }
+        return progress;
     }
 
     private List<String> problems(Applier current) {

@@ -158,9 +158,14 @@ public record DatabaseUrl(Engine engine, String hosts, String path, Map<String, 
         return "jdbc:" + engine.scheme() + ":" + (hosts.isEmpty() ? "" : "//" + hosts + "/") + path;
     }
 
+    /** Returns {@code host:port/database}. */
+    public String location() {
+        return host() + ":" + port() + "/" + database();
+    }
+
     /** Without login and parameters. */
     @Override
     public String toString() {
-        return engine.scheme() + "://" + host() + ":" + port() + "/" + database();
+        return engine.scheme() + "://" + location();
     }
 }

@@ -42,6 +42,11 @@ public final class Endpoint {
         return isPostgres() ? postgres().jdbcUrl() : RedactedUrl.of(url);
     }
 
+    /** Returns the {@link #redactedUrl} without its scheme, such as {@code host:port/database}. */
+    public String location() {
+        return redactedUrl().replaceFirst("^[\\w:-]+://|^jdbc:", "");
+    }
+
     /**
      * Returns whether the URL is well-formed.
      *

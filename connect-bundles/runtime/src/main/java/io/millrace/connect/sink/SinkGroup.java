@@ -20,7 +20,11 @@ public final class SinkGroup {
 
     /** The group's id. */
     public static String of(String connector, ConnectorConfig config) {
-        return String.valueOf(config.withPrefix("consumer.override.").getOrDefault("group.id", "connect-" + connector));
+        return of(connector, config.values());
+    }
+
+    public static String of(String connector, Map<String, String> config) {
+        return String.valueOf(config.getOrDefault("consumer.override.group.id", "connect-" + connector));
     }
 
     /** A task's consumer, which {@link #join}s. */

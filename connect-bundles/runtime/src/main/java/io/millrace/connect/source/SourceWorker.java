@@ -203,6 +203,7 @@ public final class SourceWorker implements WorkerTask {
                 backoff.reset();
                 progress.progressed();
             }
+            setup.counters().delay().polled(records, System.currentTimeMillis());
             if (some) {
                 progress.completed(Step.POLL, null);
                 setup.counters().called(System.nanoTime() - before);

@@ -91,4 +91,15 @@ final class StatusKeys {
         int colon = key.indexOf(BY);
         return colon > 0 && key.substring(colon + BY.length()).equals(connector) ? Optional.of(key.substring(USES.length(), colon)) : Optional.empty();
     }
+
+    synchronized Map<String, Set<String>> topicsByConnector() {
+        Map<String, Set<String>> topics = new HashMap<>();
+        for (String key : keys) {
+            int colon = key.startsWith(USES) ? key.indexOf(BY) : -1;
+            if (colon > 0) {
+                topics.computeIfAbsent(key.substring(colon + BY.length()), _ -> new TreeSet<>()).add(key.substring(USES.length(), colon));
+            }
+        }
+        return topics;
+    }
 }

@@ -189,6 +189,10 @@ public final class StatusTopic implements AutoCloseable {
         return topics;
     }
 
+    public Map<String, Set<String>> topicsByConnector() {
+        return keys.topicsByConnector();
+    }
+
     public void resetTopics(String connector) {
         keys.topicsOf(connector).forEach(key -> put(key, null));
     }

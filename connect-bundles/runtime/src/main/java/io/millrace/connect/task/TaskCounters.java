@@ -21,6 +21,7 @@ public final class TaskCounters {
     private final LongAdder loggedErrors = new LongAdder();
     private final LongAdder deadLetters = new LongAdder();
     private final LastErrors lastErrors = new LastErrors();
+    private final SourceDelay delay = new SourceDelay();
     private final Distribution pluginTimes = new Distribution();
     private final Distribution conversionTimes = new Distribution();
     private final Distribution commitTimes = new Distribution();
@@ -114,22 +115,30 @@ public final class TaskCounters {
         return lastErrors;
     }
 
+    public SourceDelay delay() {
+        return delay;
+    }
+
     /** Records between the consumer and the end of its partitions. */
     public void lag(long newLag) {
         lag = newLag;
     }
 
-    /** @param lag -1 where it is not known */
+    /**
+     * @param lag     -1 where it is not known
+     * @param delayMs how far a source is behind its system; null if it is not known
+     */
     public record Snapshot(long records, long bytes, long batches, long commits, long skipped, long errors, long lastCommitMs, long lag, String lastError,
-            List<String> warnings) {
+            List<String> warnings, Long delayMs) {
 
         public Snapshot(long records, long bytes, long batches, long commits, long skipped, long errors, long lastCommitMs, long lag, String lastError) {
-            this(records, bytes, batches, commits, skipped, errors, lastCommitMs, lag, lastError, List.of());
+            this(records, bytes, batches, commits, skipped, errors, lastCommitMs, lag, lastError, List.of(), null);
         }
     }
 
     public Snapshot snapshot() {
-        return new Snapshot(records.sum(), bytes.sum(), batches.sum(), commits.sum(), skipped.sum(), errors.sum(), lastCommitMs, lag, lastError, warnings);
+        return new Snapshot(records.sum(), bytes.sum(), batches.sum(), commits.sum(), skipped.sum(), errors.sum(), lastCommitMs, lag, lastError, warnings,
+                delay.millis(System.currentTimeMillis()));
     }
 
     public long taken() {

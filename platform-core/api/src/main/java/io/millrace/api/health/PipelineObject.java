@@ -75,5 +75,12 @@ public record PipelineObject(
      * @param cause a clause in lower case, without a final period
      * @param fix what the user should do, in the same form
      */
-    public record Problem(boolean stuck, String cause, String fix) {}
+    public record Problem(boolean stuck, String cause, String fix) {
+
+        /** Splits a message of the form "cause; fix". One without a semicolon is the cause, and gets the default fix. */
+        public static Problem parse(boolean stuck, String message, String defaultFix) {
+            String[] clauses = message.split("; ", 2);
+            return new Problem(stuck, clauses[0], clauses.length == 2 ? clauses[1] : defaultFix);
+        }
+    }
 }

@@ -23,6 +23,11 @@ public interface Program {
         return Set.of();
     }
 
+    /** Its repartition and changelog topics, as far as they are known before it runs. */
+    default Set<String> internalTopics() {
+        return Set.of();
+    }
+
     /** @return why {@code candidate} cannot go on with the state that this one keeps; empty if it can */
     Optional<String> problem(Program candidate);
 

@@ -4,6 +4,7 @@ import io.millrace.api.broker.Broker;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineReporter;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
 import io.millrace.api.job.ProgramHost;
@@ -16,6 +17,7 @@ import io.millrace.streams.local.LocalCheckpoints;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -96,8 +98,11 @@ public final class Activator implements BundleActivator {
         context.registerService(BuiltInJobs.class, made, null);
         context.registerService(PluginHost.class, jobs, null);
         context.registerService(MeterSource.class, new JobMeters(jobs), null);
-        context.registerService(HttpResource.class, new ClusterJobsResource(new JobsResource(jobs, made, files.given()),
-                () -> Optional.ofNullable(context.getServiceReference(OtherNodes.class)).map(context::getService)), null);
+        JobsResource local = new JobsResource(jobs, made, files.given());
+        Supplier<Optional<OtherNodes>> nodes = () -> Optional.ofNullable(context.getServiceReference(OtherNodes.class)).map(context::getService);
+        context.registerService(HttpResource.class, new ClusterJobsResource(local, nodes), null);
+        context.registerService(PipelineReporter.class, new JobReporter(jobs, local,
+                () -> Optional.ofNullable(context.getServiceReference(Cluster.class)).map(context::getService), nodes), null);
         context.registerService(HealthCheck.class, () -> Stream.concat(jobs.findings().stream(), complaints.stream()
                 .map(complaint -> new HealthCheck.Finding("job file", "etc/jobs", HealthCheck.State.FAILED, complaint))).toList(), null);
     }

@@ -200,6 +200,14 @@ final class ClusterJobsResource implements HttpResource {
         SortedMap<Integer, HttpAnswer> responses = new TreeMap<>(forward(others, call, "GET"));
         responses.put(others.self(), localResponse);
         boolean isList = call.path().size() == 1;
+        ArrayNode reports = merge(responses, isList);
+        return isList
+                ? HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports))
+                : reports.isEmpty() ? localResponse : HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports.get(0)));
+    }
+
+    /** Returns one report for each job in the nodes' responses. */
+    static ArrayNode merge(SortedMap<Integer, HttpAnswer> responses, boolean isList) throws IOException {
         Map<String, SortedMap<Integer, JsonNode>> jobs = new TreeMap<>();
         for (Map.Entry<Integer, HttpAnswer> response : responses.entrySet()) {
             if (response.getValue().status() == 200) {
@@ -212,8 +220,6 @@ final class ClusterJobsResource implements HttpResource {
         }
         ArrayNode reports = MAPPER.createArrayNode();
         jobs.values().forEach(job -> reports.add(JobReport.merge(job)));
-        return isList
-                ? HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports))
-                : reports.isEmpty() ? localResponse : HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports.get(0)));
+        return reports;
     }
 }

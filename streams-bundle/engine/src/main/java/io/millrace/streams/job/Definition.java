@@ -35,6 +35,9 @@ sealed interface Definition {
     /** Topics that it writes its results to. */
     Set<String> writes();
 
+    /** Its repartition, changelog and checkpoint topics. */
+    Set<String> internalTopics(String job);
+
     /** What runs it: {@code millrace}, the platform's own engine, or {@code kafka-streams}. */
     String engine();
 
@@ -59,6 +62,11 @@ sealed interface Definition {
         @Override
         public Set<String> writes() {
             return topics(operator -> operator instanceof Operator.Sink sink ? sink.topic() : null);
+        }
+
+        @Override
+        public Set<String> internalTopics(String job) {
+            return JobTopics.internal(job, new DslFlow(job, plan));
         }
 
         private Set<String> topics(Function<Operator, String> topic) {
@@ -97,6 +105,17 @@ sealed interface Definition {
         @Override
         public Set<String> writes() {
             return program.writes();
+        }
+
+        @Override
+        public Set<String> internalTopics(String job) {
+            Set<String> topics = new TreeSet<>(program.internalTopics());
+            if (program instanceof FlowProgram other) {
+                other.flow().ifPresent(flow -> topics.addAll(JobTopics.internal(job, flow)));
+            }
+            // A table's source topic may serve as its changelog.
+            topics.removeAll(reads());
+            return topics;
         }
 
         @Override
@@ -147,6 +166,13 @@ sealed interface Definition {
         @Override
         public Set<String> writes() {
             return union(Definition::writes);
+        }
+
+        @Override
+        public Set<String> internalTopics(String job) {
+            Set<String> topics = new TreeSet<>();
+            applications.forEach((id, application) -> topics.addAll(application.internalTopics(id)));
+            return topics;
         }
 
         @Override

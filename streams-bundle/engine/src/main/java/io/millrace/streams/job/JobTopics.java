@@ -37,6 +37,16 @@ final class JobTopics {
         inputs.removeAll(repartition);
     }
 
+    /** The topics that the engine creates for a flow. */
+    static Set<String> internal(String job, Flow flow) {
+        Set<String> topics = new TreeSet<>(Set.of(Plan.checkpointTopic(job)));
+        for (Part part : flow.parts()) {
+            topics.addAll(part.written());
+            topics.addAll(part.changelogs());
+        }
+        return topics;
+    }
+
     /** What a flow does with the topics that there are now. */
     static Flow among(Flow flow, LocalLogs logs) {
         return flow.pattern().isEmpty() ? flow : flow.among(matching(flow, logs));

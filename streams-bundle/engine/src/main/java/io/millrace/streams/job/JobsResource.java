@@ -148,6 +148,7 @@ final class JobsResource {
             node.put("engine", run.definition().engine());
             node.set("reads", MAPPER.valueToTree(run.definition().reads()));
             node.set("writes", MAPPER.valueToTree(run.definition().writes()));
+            node.set("internal_topics", MAPPER.valueToTree(run.definition().internalTopics(job.spec().name())));
             Worker.Progress progress = run.progress();
             node.put("tasks", run.tasks());
             node.put("restarts", run.restarts());

@@ -143,6 +143,13 @@ public final class CopyStatus {
                 .toList();
     }
 
+    /** Returns the rows of all snapshots and the changes applied since. */
+    public long writtenRows() {
+        return view.tables().stream()
+                .mapToLong(table -> table.copiedRows() + table.changes())
+                .sum();
+    }
+
     /** Returns the problems that affect the copy as a whole. */
     public List<String> problems() {
         boolean stalled =

@@ -52,13 +52,18 @@ record TableStatus(
         return state == State.STREAMING || state == State.FAILED;
     }
 
+    long copiedRows() {
+        State now = Objects.requireNonNullElse(table.activity, state);
+        return now == State.SNAPSHOT || now == State.INDEXING ? table.copiedRows.get() : rows;
+    }
+
     Map<String, Object> toJson(boolean finished) {
         State now = Objects.requireNonNullElse(table.activity, state);
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("table", name.toString());
         json.put("target", target == null ? null : target.toString());
         json.put("state", finished ? "finished" : now.name().toLowerCase(Locale.ROOT));
-        json.put("rows", now == State.SNAPSHOT || now == State.INDEXING ? table.copiedRows.get() : rows);
+        json.put("rows", copiedRows());
         json.put("estimated_rows", estimatedRows);
         json.put("changes", changes);
         json.put("rejected_rows", rejected);
