@@ -3,10 +3,12 @@ package io.millrace.broker;
 import io.millrace.api.broker.Access;
 import io.millrace.api.broker.BackupPins;
 import io.millrace.api.broker.Broker;
+import io.millrace.api.broker.SharePartitions;
 import io.millrace.api.broker.Snapshots;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineReporter;
 import io.millrace.api.health.Readiness;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
@@ -51,6 +53,7 @@ public final class BrokerActivator implements BundleActivator {
         snapshots = server.newSnapshots();
         context.registerService(Snapshots.class, snapshots, null);
         context.registerService(BackupPins.class, server.backupPins(), null);
+        context.registerService(SharePartitions.class, server.sharePartitions(), null);
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         tiers = context.registerService(TieredPartitions.class, server.tieredPartitions(), null);
@@ -61,7 +64,8 @@ public final class BrokerActivator implements BundleActivator {
         importResource = context.registerService(HttpResource.class, server.importResource(
                 () -> Optional.ofNullable(context.getServiceReference(OtherNodes.class)).map(context::getService)), null);
         mirrors = server.newMirrorRoutes(NodeConfig.of(context).get("schemas.topic"));
-        context.registerService(new String[] {HttpResource.class.getName(), HealthCheck.class.getName(), MeterSource.class.getName()}, mirrors, null);
+        context.registerService(new String[] {HttpResource.class.getName(), HealthCheck.class.getName(), MeterSource.class.getName(),
+                PipelineReporter.class.getName()}, mirrors, null);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.millrace.api.broker.BackupPins;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.GroupMember;
 import io.millrace.api.broker.SchemaIdValidator;
+import io.millrace.api.broker.SharePartitions;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.Obstacle;
 import io.millrace.api.health.Readiness;
@@ -433,6 +434,10 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     public TieredPartitions tieredPartitions() {
         return new TierUsage(metadata, tiering::storage);
+    }
+
+    SharePartitions sharePartitions() {
+        return coordinators.sharePartitions();
     }
 
     /** What keeps it from serving as it should, such as a full disk. */

@@ -6,6 +6,8 @@ import static io.millrace.api.http.Route.Body.JSON;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineObject;
+import io.millrace.api.health.PipelineReporter;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
@@ -30,7 +32,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  * <p>A mirror writes topics, group offsets and ACLs with the platform's rights. So every change requires the permission
  * with which the caller could grant itself those.
  */
-final class MirrorRoutes implements HttpResource, HealthCheck, MeterSource, AutoCloseable {
+final class MirrorRoutes implements HttpResource, HealthCheck, MeterSource, PipelineReporter, AutoCloseable {
 
     private static final RouteTable<MirrorRoutes> ROUTES =
             RouteTable.of(routes -> routes.within((MirrorRoutes self) -> new MirrorRequests(self.control()))
@@ -110,6 +112,11 @@ final class MirrorRoutes implements HttpResource, HealthCheck, MeterSource, Auto
     @Override
     public List<Finding> findings() {
         return control == null ? List.of() : control.findings();
+    }
+
+    @Override
+    public List<PipelineObject> objects() {
+        return control == null ? List.of() : control.objects();
     }
 
     @Override

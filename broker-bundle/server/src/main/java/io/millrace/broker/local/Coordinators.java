@@ -1,6 +1,7 @@
 package io.millrace.broker.local;
 
 import io.millrace.api.broker.GroupMember;
+import io.millrace.api.broker.SharePartitions;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.metrics.Meters;
 import io.millrace.broker.access.Authorizer;
@@ -66,6 +67,10 @@ public final class Coordinators implements AutoCloseable {
 
     public HealthCheck health() {
         return shares.health();
+    }
+
+    public SharePartitions sharePartitions() {
+        return shares.partitions();
     }
 
     /** @see TransactionCoordinator#verifyPartitions */

@@ -1,5 +1,6 @@
 package io.millrace.broker.share;
 
+import io.millrace.api.broker.SharePartitions;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.metrics.Meters;
 import io.millrace.broker.access.Authorizer;
@@ -69,6 +70,10 @@ public final class ShareGroups implements AutoCloseable {
     }
 
     public HealthCheck health() {
+        return new ShareHealth(sessions);
+    }
+
+    public SharePartitions partitions() {
         return new ShareHealth(sessions);
     }
 

@@ -22,8 +22,9 @@ class RestApiPageTest {
     private static final Path PAGE = Path.of("../../../docs/reference/rest-api.md");
     private static final Pattern ROUTE = Pattern.compile("`((?:GET|POST|PUT|PATCH|DELETE) /[^`?]*)`");
     /** Routes that only the console, Millrace's own commands and other nodes call. */
-    private static final Pattern PRIVATE = Pattern.compile("[A-Z]+ (/console/data/|/connect-tasks|/backups|/imports"
-            + "|/plugins/files/|/plugins/\\*/follow$|/connectors/\\*/fence$).*|POST /connectors/\\*/tasks");
+    private static final Pattern PRIVATE =
+            Pattern.compile("[A-Z]+ (/console/data/|/connect-tasks|/share-partitions|/backups|/imports"
+                    + "|/plugins/files/|/plugins/\\*/follow$|/connectors/\\*/fence$).*|POST /connectors/\\*/tasks");
 
     private static final Map<Permission, String> PERMISSION_NAMES = Map.of(
             Permission.NONE, "none",

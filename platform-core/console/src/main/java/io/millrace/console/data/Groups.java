@@ -32,8 +32,10 @@ final class Groups {
 
     private final KafkaClients clients;
     private final Topics topics;
+    private final Queues queues;
 
-    Groups(KafkaClients clients, Topics topics) {
+    Groups(KafkaClients clients, Topics topics, Queues queues) {
+        this.queues = queues;
         this.clients = clients;
         this.topics = topics;
     }
@@ -168,6 +170,9 @@ final class Groups {
                 offset.lag().ifPresent(lag -> json.put("lag", lag));
             }
         });
+        if (group != null && group.type() == GroupType.SHARE) {
+            queues.describe(id, response);
+        }
         return response;
     }
 }

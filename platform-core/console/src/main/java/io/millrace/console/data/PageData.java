@@ -122,7 +122,7 @@ public final class PageData implements HttpResource {
         Traffic traffic = new Traffic(context);
         topics = new Topics(clients, disks, traffic);
         settings = new TopicSettings(clients, topics);
-        groups = new Groups(clients, topics);
+        groups = new Groups(clients, topics, new Queues(clients, topics, new QueuePartitions(context)));
         reset = new GroupReset(clients);
         converters = new Converters(context, clients);
         records = new Records(clients, converters);

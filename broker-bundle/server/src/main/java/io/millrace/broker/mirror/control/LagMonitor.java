@@ -21,6 +21,7 @@ final class LagMonitor {
     private final Map<String, LagHistory> histories = new HashMap<>();
 
     private volatile Map<String, Lag> lags = Map.of();
+    private volatile long position = -1;
     private volatile Set<String> unavailable = Set.of();
     private final Map<TopicPartition, Long> sourceEnds = new ConcurrentHashMap<>();
 
@@ -32,6 +33,11 @@ final class LagMonitor {
     /** Returns empty if the lag is unknown. */
     Optional<Lag> of(String topic) {
         return Optional.ofNullable(lags.get(topic));
+    }
+
+    /** Returns the sum of this cluster's end offsets in the last measurement. */
+    long position() {
+        return position;
     }
 
     /** Whether an end offset of the topic was requested and not received. */
@@ -88,6 +94,7 @@ final class LagMonitor {
                                     .add(nowMs, array(partitions, theirs), array(here, ours)));
                 }
             });
+            position = ours.values().stream().mapToLong(Long::longValue).sum();
             lags = measured;
             unavailable = missing;
         }

@@ -2,6 +2,7 @@ package io.millrace.broker.mirror.control;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.health.PipelineObject;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.metrics.Meter;
 import io.millrace.api.metrics.MeterSource;
@@ -9,6 +10,7 @@ import io.millrace.api.metrics.Meters;
 import io.millrace.api.metrics.Tags;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MirrorMarks;
+import io.millrace.broker.mirror.Mirror;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,13 +114,21 @@ public final class MirrorControl implements HealthCheck, MeterSource, AutoClosea
         return PublishedFindings.read(node.metadata.image());
     }
 
+    /** Returns nothing while another node has the role. */
+    public List<PipelineObject> objects() {
+        return running().entrySet().stream()
+                .flatMap(sync -> Mirror.of(node.metadata.image(), sync.getKey()).stream()
+                        .map(mirror -> MirrorReport.of(mirror, sync.getValue())))
+                .toList();
+    }
+
+    private synchronized Map<String, MirrorSync> running() {
+        return new TreeMap<>(syncs);
+    }
+
     @Override
     public void tell(Meters meters) {
-        Map<String, MirrorSync> running;
-        synchronized (this) {
-            running = new TreeMap<>(syncs);
-        }
-        running.forEach((name, sync) -> {
+        running().forEach((name, sync) -> {
             Tags tags = Tags.of("mirror", name);
             meters.gauge(FINDINGS, tags, () -> sync.findings().unhealthy().size());
             for (String topic : sync.target().topics(Target.FOLLOWING)) {

@@ -71,7 +71,7 @@ final class MirrorStatus {
         return findings.addTo(json);
     }
 
-    private static String state(MirrorSync sync, Findings findings) {
+    static String state(MirrorSync sync, Findings findings) {
         if (sync.hasEnded()) {
             return "failing over";
         }
