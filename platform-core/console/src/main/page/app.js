@@ -14,6 +14,7 @@ import {ConnectorForm, NewConnector} from './form.js';
 import {Group, Groups} from './groups.js';
 import {Job, Jobs} from './jobs.js';
 import {Message} from './message.js';
+import {Objects, SqlObject} from './objects.js';
 import {unreachableSince} from './platform.js';
 import {Copies, Copy} from './copies.js';
 import {Mirrors} from './mirrors.js';
@@ -24,8 +25,14 @@ import {userMenu} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PAGES = {'': 'Flow', topics: 'Topics', sql: 'SQL', groups: 'Consumers', queues: 'Queues', schemas: 'Schemas', connectors: 'Connectors', copies: 'Copies', mirrors: 'Mirrors', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
-  nodes: 'Nodes'};
+/** The navigation's headings, each with its pages by the first segment of their URL. */
+const SECTIONS = {
+  '': {'': 'Flow', objects: 'Objects', sql: 'SQL'},
+  Kafka: {topics: 'Topics', groups: 'Consumers', queues: 'Queues', schemas: 'Schemas'},
+  Integration: {connectors: 'Connectors', jobs: 'Jobs', copies: 'Copies', mirrors: 'Mirrors'},
+  Cluster: {nodes: 'Nodes', plugins: 'Plugins', access: 'Users & ACLs'},
+};
+const PAGES = Object.assign({}, ...Object.values(SECTIONS));
 
 let view = {draw: () => nothing, close: () => {}};
 let route = [];
@@ -34,6 +41,7 @@ let route = [];
 async function viewAt([kind = '', name, part, partition, offset]) {
   switch (kind) {
     case '': return new Flow();
+    case 'objects': return part === undefined ? new Objects() : new SqlObject(name, part, partition);
     case 'topics': return name === undefined ? new Topics() : offset === undefined ? new Topic(name, part) : new Message(name, partition, offset);
     case 'groups': return name === undefined ? new Groups() : new Group(name);
     case 'queues': return name === undefined ? new Queues() : new Queue(name);
@@ -43,7 +51,7 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case 'edit': return new ConnectorForm({name: part});
     case 'jobs': return name === undefined ? new Jobs() : new Job(name, part);
     case 'copies': return name === undefined ? new Copies() : new Copy(name);
-    case 'mirrors': return new Mirrors();
+    case 'mirrors': return new Mirrors(name);
     case 'plugins': return name === undefined ? new Plugins() : new Plugin(name);
     case 'access': return new Access();
     // The chart library is loaded only for these pages.
@@ -65,9 +73,9 @@ async function navigate() {
   }
   view = next;
   draw();
-  document.title = [route[1] ?? PAGES[route[0] ?? ''] ?? 'Millrace', 'Millrace'].join(' · ');
+  document.title = [route[route[0] === 'objects' ? 2 : 1] ?? PAGES[route[0] ?? ''] ?? 'Millrace', 'Millrace'].join(' · ');
   // Move the focus to the new content, for screen reader and keyboard users.
-  if (before[0] !== route[0] || before[1] !== route[1] || !document.querySelector('.tabs')) {
+  if (before[0] !== route[0] || before[1] !== route[1] || route[0] === 'objects' && before[2] !== route[2] || !document.querySelector('.tabs')) {
     document.querySelector('h1')?.focus({preventScroll: true});
     scrollTo(0, 0);
     document.querySelector('.places [aria-current]')?.scrollIntoView({block: 'nearest', inline: 'center'});
@@ -84,7 +92,8 @@ function draw() {
     document.querySelector('h1')?.focus();
   }}>Skip to content</a>
     <nav class="places" aria-label="Main"><a class="name" href="#/" aria-label="Millrace"><img src="console/icon.svg" alt="" width="26" height="26"><span>Millrace</span></a>
-      ${Object.entries(PAGES).map(([id, name]) => html`<a href="#/${id}" aria-current=${id === main ? 'page' : nothing}>${name}</a>`)}
+      ${Object.entries(SECTIONS).map(([heading, pages]) => html`${heading ? html`<small>${heading}</small>` : nothing}
+        ${Object.entries(pages).map(([id, name]) => html`<a href="#/${id}" aria-current=${id === main ? 'page' : nothing}>${name}</a>`)}`)}
       ${userMenu()}<button class="small light" @click=${toggleTheme} title="Toggle dark mode" aria-label="Toggle dark mode">◐</button></nav>
     ${unreachableSince === null ? nothing : html`<p class="away" role="alert">The node has been unreachable since ${unreachableSince.toLocaleTimeString()}. The data shown may be out of date. The page reconnects automatically.</p>`}
     <main id="main">${keyed(view, view.draw())}</main>${toast()}${dialog(ref)}`, document.body);

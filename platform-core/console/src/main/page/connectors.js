@@ -4,7 +4,8 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link} from './address.js';
 import {openDialog, showToast} from './dialog.js';
 import {Rates, count, rate, time} from './figures.js';
-import {connectorList, displayState, shortClass, worstState} from './graph.js';
+import {Monitor} from './monitor.js';
+import {Pipeline, hiddenHint, internalSwitch, showsInternal} from './pipeline.js';
 import {request, get, path} from './platform.js';
 import {NATURAL, table} from './table.js';
 import {View, empty, state, tabs, breadcrumbs} from './view.js';
@@ -13,7 +14,7 @@ const errorsOf = connector => connector.metrics.tasks.reduce((sum, task) => sum 
 const metricColumn = (title, value, format = count) => ({title, kind: 'number', value, cell: row => format(value(row))});
 
 const CONNECTOR_COLUMNS = [
-  {title: 'Connector', kind: 'name', value: connector => connector.name, cell: connector => html`<a href=${link('connectors', connector.name)}>${connector.name}</a>`},
+  {title: 'Connector', kind: 'name', value: connector => connector.name, cell: connector => html`<a href=${link('connectors', connector.name)}>${connector.name}</a> ${connector.owner}`},
   {title: 'State', value: connector => worstState(connector.status), cell: connector => state(worstState(connector.status))},
   {title: 'Type', value: connector => `${connector.info.type} · ${shortClass(connector.info.config['connector.class'])}`},
   metricColumn('Rate', connector => connector.rate, rate), metricColumn('Lag', connector => connector.metrics.lag), metricColumn('Errors', errorsOf),
@@ -28,6 +29,7 @@ const TASK_COLUMNS = [
 export class Connectors extends View {
   #rates = new Rates();
   #connectors = null;
+  #pipeline = Pipeline.of(this);
 
   constructor() {
     super();
@@ -38,8 +40,12 @@ export class Connectors extends View {
   }
 
   draw() {
-    return html`<header>${breadcrumbs(['Connectors'])}<a class="button main" href="#/new/connector">Create connector</a></header>${this.statusMessage()}
-      ${this.#connectors === null ? nothing : this.#connectors.length === 0 ? empty('There are no connectors yet. A connector moves data between Kafka and another system.') : table(CONNECTOR_COLUMNS, this.#connectors)}`;
+    const shown = (this.#connectors ?? []).filter(({name}) => showsInternal() || !this.#pipeline.ownerOf({kind: 'connector', name}))
+      .map(connector => ({...connector, owner: this.#pipeline.ownerHint({kind: 'connector', name: connector.name})}));
+    const none = empty('There are no connectors yet. A connector moves data between Kafka and another system.');
+    return html`<header>${breadcrumbs(['Connectors'])}${internalSwitch('Show internal connectors')}<a class="button main" href="#/new/connector">Create connector</a></header>${this.statusMessage()}
+      ${this.#connectors === null || !this.#pipeline.isSettled ? nothing
+        : html`${shown.length ? table(CONNECTOR_COLUMNS, shown) : none}${hiddenHint(this.#connectors.length - shown.length, 'connector')}`}`;
   }
 }
 
@@ -48,7 +54,7 @@ export class Connector extends View {
   #tab;
   #rates = new Rates();
   #status = null;
-  #health = null;
+  #monitor;
   #metrics = null;
   #tabData = null;
 
@@ -56,6 +62,7 @@ export class Connector extends View {
     super();
     this.#name = name;
     this.#tab = part;
+    this.#monitor = new Monitor(this, 'connector', name);
     this.watch(() => this.#load(), 1500);
   }
 
@@ -72,9 +79,9 @@ export class Connector extends View {
     return html`<header>${breadcrumbs(['Connectors', '#/connectors'], [this.#name])}
         ${currentState === 'PAUSED' || currentState === 'STOPPED' ? actionButton('PUT', 'resume', 'Resume') : actionButton('PUT', 'pause', 'Pause')}
         ${actionButton('POST', 'restart?includeTasks=true', 'Restart')}
-        <a class="button" href="#/edit/connector/${encodeURIComponent(this.#name)}">Edit</a>
-        <button class="risky" @click=${() => this.#delete()}>Delete</button></header>
-      ${tabs(url, this.#tab, {tasks: 'Tasks', errors: 'Errors', settings: 'Settings'})}
+        ${this.#monitor.isOwn ? html`<a class="button" href="#/edit/connector/${encodeURIComponent(this.#name)}">Edit</a>
+          <button class="risky" @click=${() => this.#delete()}>Delete</button>` : nothing}</header>
+      ${this.#monitor.banner()}${tabs(url, this.#tab, {tasks: 'Tasks', errors: 'Errors', settings: 'Settings'})}
       ${this.statusMessage()}
       ${this.#status === null ? nothing : {tasks: () => this.#tasks(), errors: () => this.#errors(), settings: () => this.#settings()}[this.#tab]?.()}`;
   }
@@ -84,7 +91,7 @@ export class Connector extends View {
     const topics = this.#tabData[this.#name]?.topics ?? [];
     return html`<p>${state(worstState(this.#status))} ${type} ${connector.version ?? ''}${topics.length ? html`, ${type === 'sink' ? 'reads' : 'writes'}
         ${topics.map((topic, i) => html`${i ? ', ' : ''}<a href="#/topics/${encodeURIComponent(topic)}">${topic}</a>`)}` : nothing}</p>
-      ${connector.trace ? trace(connector.trace) : nothing}
+      ${this.#monitor.charts()}${connector.trace ? trace(connector.trace) : nothing}
       ${tasks.length === 0 ? empty('The connector has no tasks.') : html`${table(TASK_COLUMNS, tasks.map(task => {
         const metrics = this.#metrics.tasks.find(candidate => candidate.id === task.id) ?? {};
         return {...metrics, ...task, rate: this.#rates.of(task.id, metrics.records ?? 0)};
@@ -135,4 +142,25 @@ function recordPosition(record) {
 
 function trace(text) {
   return html`<details class="trace"><summary>${text.split('\n')[0]}</summary><pre tabindex="0">${text}</pre></details>`;
+}
+
+/** Lists the connectors of an expanded GET /connectors. Fills in the parts that are missing during creation or deletion. */
+function connectorList(connectors) {
+  return Object.entries(connectors).map(([name, connector]) => ({name, status: connector.status ?? {connector: {state: 'UNKNOWN'}, tasks: []},
+    info: {type: 'unknown', config: {}, ...connector.info}, metrics: {tasks: [], ...connector.metrics}, topics: connector.topics ?? []}));
+}
+
+export function shortClass(name = '') {
+  return name.split('.').at(-1).replace(/Connector$/, '').replace(/([a-z])([A-Z])/g, '$1 $2').replace(/^(Cdc|Jdbc|Http|Json)\b/, word => word.toUpperCase());
+}
+
+/** Returns the state of a connector or task, or DEGRADED if it runs with an unresolved error. */
+function displayState({state, trace}) {
+  return trace && (state === 'RUNNING' || state === 'RESTARTING') ? 'DEGRADED' : state;
+}
+
+/** Returns FAILED or DEGRADED if the connector or any task is, and otherwise the connector's state. */
+function worstState({connector, tasks}) {
+  const states = [connector, ...tasks].map(displayState);
+  return ['FAILED', 'DEGRADED'].find(state => states.includes(state)) ?? connector.state;
 }

@@ -2,7 +2,7 @@
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {openDialog} from './dialog.js';
-import {shortClass} from './graph.js';
+import {shortClass} from './connectors.js';
 import {request, get, path} from './platform.js';
 
 const STORAGE_PREFIX = 'converters ';

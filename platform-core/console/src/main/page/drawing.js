@@ -7,7 +7,9 @@ import {layOut} from './layout.js';
 const MIN_SCALE = 0.75;
 const MAX_SCALE = 1.15;
 const MARGIN = 12;
-const MAX_NAME_LENGTH = 24;
+const MAX_NAME_LENGTH = 22;
+const LABEL_GAP = {horizontal: 80, vertical: 44};
+const hasLabels = arrow => arrow.rate !== undefined || arrow.lag > 0;
 const narrow = matchMedia('(max-width: 700px)');
 
 /**
@@ -15,14 +17,13 @@ const narrow = matchMedia('(max-width: 700px)');
  * @param {{label: string, availableWidth: number, width?: number, height?: number, content: (box) => unknown}} options
  */
 export function drawing({boxes, arrows}, {label, availableWidth, width = 188, height = 68, content}) {
-  const hasLabels = arrows.some(arrow => arrow.rate !== undefined || arrow.lag);
-  const box = {width: narrow.matches ? Math.min(width, 158) : width, height};
+  const box = {width: narrow.matches ? Math.min(width, 168) : width, height};
   const innerWidth = availableWidth - (narrow.matches ? 46 : 74);
   let isVertical = narrow.matches;
-  let extent = isVertical ? null : layOutComponents(boxes, arrows, {...box, layerGap: hasLabels ? 88 : 34, boxGap: 22}, false);
+  let extent = isVertical ? null : layOutComponents(boxes, arrows, {...box, layerGap: 34, boxGap: 22}, false);
   if (isVertical || extent.width * MIN_SCALE > innerWidth) {
     isVertical = true;
-    extent = layOutComponents(boxes, arrows, {...box, layerGap: 44, boxGap: 14}, true);
+    extent = layOutComponents(boxes, arrows, {...box, layerGap: 30, boxGap: 14}, true);
   }
   const fullWidth = extent.width + 2 * MARGIN;
   const fullHeight = extent.height + 2 * MARGIN;
@@ -31,7 +32,7 @@ export function drawing({boxes, arrows}, {label, availableWidth, width = 188, he
     <defs><marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="9" markerHeight="9" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0L8 4L0 8z"/></marker></defs>
     ${arrows.map(arrow => line(arrow, isVertical))}
     ${boxes.map(node => svg`<foreignObject x=${node.x} y=${node.y} width=${box.width} height=${box.height}>${content(node)}</foreignObject>`)}
-    ${hasLabels ? arrows.map(arrowLabels) : nothing}
+    ${arrows.filter(hasLabels).map(arrowLabels)}
   </svg></div>`;
 }
 
@@ -39,8 +40,9 @@ export function drawing({boxes, arrows}, {label, availableWidth, width = 188, he
 function layOutComponents(boxes, arrows, sizes, isVertical) {
   const extent = {width: 0, height: 0};
   for (const component of components(boxes, arrows)) {
-    const {width, height} = layOut(component.boxes, component.arrows, sizes, isVertical);
-    const top = extent.height && extent.height + 2 * sizes.boxGap;
+    const layerGap = component.arrows.some(hasLabels) ? LABEL_GAP[isVertical ? 'vertical' : 'horizontal'] : sizes.layerGap;
+    const {width, height} = layOut(component.boxes, component.arrows, {...sizes, layerGap}, isVertical);
+    const top = extent.height && extent.height + (isVertical ? 36 : sizes.boxGap);
     component.boxes.forEach(box => {
       box.y += top;
     });
@@ -62,13 +64,14 @@ function components(boxes, arrows) {
   return [...new Set(component.values())].map(root => ({boxes: boxes.filter(box => component.get(box.id) === root), arrows: arrows.filter(arrow => component.get(arrow.from) === root)}));
 }
 
-function line({points, rate: throughput, lag}, isVertical) {
+function line({points, rate: throughput, lag, isMoving, isPart}, isVertical) {
   const curve = points.slice(1).map(([x, y], i) => {
     const [a, b] = points[i];
     const half = isVertical ? (b + y) / 2 : (a + x) / 2;
     return i % 2 ? `L${x} ${y}` : isVertical ? `C${a} ${half} ${x} ${half} ${x} ${y}` : `C${half} ${b} ${half} ${y} ${x} ${y}`;
   }).join('');
-  return svg`<path class="arrow ${throughput > 0 ? 'moving' : ''} ${isLagging(lag, throughput) ? 'behind' : ''}" marker-end="url(#tip)" d="M${points[0].join(' ')}${curve}"/>`;
+  return svg`<path class="arrow ${isPart ? 'part' : isMoving ? 'moving' : ''} ${isLagging(lag, throughput) ? 'behind' : ''}" marker-end=${isPart ? nothing : 'url(#tip)'}
+    d="M${points[0].join(' ')}${curve}"/>`;
 }
 
 /** Whether the consumer would need more than ten seconds to catch up. */

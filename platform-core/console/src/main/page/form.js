@@ -4,7 +4,7 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {live} from './lib/lit-html/directives/live.js';
 import {showToast} from './dialog.js';
 import {redraw} from './draw.js';
-import {shortClass} from './graph.js';
+import {shortClass} from './connectors.js';
 import {request, get, path} from './platform.js';
 import {View, breadcrumbs} from './view.js';
 

@@ -4,6 +4,7 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link, parameter} from './address.js';
 import {openDialog} from './dialog.js';
 import {count, plural} from './figures.js';
+import {Pipeline, hiddenHint, internalSwitch, showsInternal} from './pipeline.js';
 import {request, get, path} from './platform.js';
 import {reset} from './reset.js';
 import {filterField, matches, noMatch, table} from './table.js';
@@ -17,7 +18,7 @@ const typeOf = group => group.protocol || 'consumer';
 const lagOf = partition => partition.lag ?? (partition.offset === undefined || partition.end === null ? null : Math.max(0, partition.end - partition.offset));
 
 const GROUP_COLUMNS = [
-  {title: 'Group', kind: 'name', value: group => group.id, cell: group => html`<a href=${link('groups', group.id)}>${group.id}</a>`},
+  {title: 'Group', kind: 'name', value: group => group.id, cell: group => html`<a href=${link('groups', group.id)}>${group.id}</a> ${group.owner}`},
   {title: 'Type', value: group => group.type === 'Classic' ? `${typeOf(group)} (classic)` : typeOf(group)},
   {title: 'State', value: group => group.state, cell: group => state(group.state)},
   {title: 'Members', kind: 'number', value: group => group.members},
@@ -41,6 +42,7 @@ export const MEMBER_COLUMNS = [
 export class Groups extends View {
   #groups = null;
   #problems = [];
+  #pipeline = Pipeline.of(this);
 
   constructor() {
     super();
@@ -51,16 +53,21 @@ export class Groups extends View {
   }
 
   draw() {
-    const shown = (this.#groups ?? []).filter(group => matches(group.id, ...Object.keys(group.topics)));
-    return html`<header>${breadcrumbs(['Consumer groups'])}${filterField('Search groups')}</header>${this.statusMessage()}
+    const found = (this.#groups ?? []).filter(group => matches(group.id, ...Object.keys(group.topics)));
+    const shown = found.filter(group => showsInternal() || !this.#pipeline.ownerOf({kind: 'group', name: group.id}))
+      .map(group => ({...group, owner: this.#pipeline.ownerHint({kind: 'group', name: group.id})}));
+    return html`<header>${breadcrumbs(['Consumer groups'])}${filterField('Search groups')}${internalSwitch('Show internal groups')}</header>${this.statusMessage()}
       ${this.#problems.map(problem => html`<p class="trouble">${problem}</p>`)}
-      ${this.#groups === null ? nothing : shown.length ? table(GROUP_COLUMNS, shown) : empty(parameter('find') ? noMatch('group') : 'There are no consumer groups yet.')}`;
+      ${this.#groups === null || !this.#pipeline.isSettled ? nothing
+        : html`${shown.length ? table(GROUP_COLUMNS, shown) : empty(parameter('find') ? noMatch('group') : 'There are no consumer groups yet.')}
+          ${hiddenHint(found.length - shown.length, 'group')}`}`;
   }
 }
 
 export class Group extends View {
   #id;
   #group = null;
+  #pipeline = Pipeline.of(this);
 
   constructor(id) {
     super();
@@ -82,6 +89,7 @@ export class Group extends View {
     return html`<header>${breadcrumbs(['Consumer groups', '#/groups'], [this.#id])}
         <button ?disabled=${!group?.partitions.length} @click=${() => reset(this.#id, group, () => this.#load())}>Reset offsets</button>
         <button class="risky" @click=${() => this.#delete()}>Delete</button></header>${this.statusMessage()}
+      ${this.#pipeline.ownerNotice({kind: 'group', name: this.#id})}
       ${group === null ? nothing : html`<p>${state(group.state)} ${membership(group)}</p>
         ${group.partitions.length ? table(PARTITION_COLUMNS, group.partitions) : nothing}
         ${group.members?.length ? html`<h2>Members</h2>${table(MEMBER_COLUMNS, group.members, {name: 'members'})}` : nothing}`}`;

@@ -5,12 +5,14 @@ import {link} from './address.js';
 import {openDialog, showToast} from './dialog.js';
 import {boxName, drawing} from './drawing.js';
 import {Rates, count, rate} from './figures.js';
+import {Monitor} from './monitor.js';
+import {Pipeline, hiddenHint, internalSwitch, showsInternal} from './pipeline.js';
 import {request, get, path} from './platform.js';
 import {table} from './table.js';
 import {View, empty, state, tabs, breadcrumbs} from './view.js';
 
 const COLUMNS = [
-  {title: 'Job', kind: 'name', value: job => job.name, cell: job => html`<a href=${link('jobs', job.name)}>${job.name}</a>`},
+  {title: 'Job', kind: 'name', value: job => job.name, cell: job => html`<a href=${link('jobs', job.name)}>${job.name}</a> ${job.owner}`},
   {title: 'State', value: job => job.state, cell: job => state(job.state)},
   {title: 'Plugin', value: job => `${job.plugin ?? ''} ${job.plugin_version ?? ''}`},
   {title: 'Rate', kind: 'number', value: job => job.rate, cell: job => rate(job.rate)},
@@ -21,6 +23,7 @@ const COLUMNS = [
 export class Jobs extends View {
   #rates = new Rates();
   #jobs = null;
+  #pipeline = Pipeline.of(this);
 
   constructor() {
     super();
@@ -30,9 +33,11 @@ export class Jobs extends View {
   }
 
   draw() {
-    return html`<header>${breadcrumbs(['Jobs'])}<button class="main" @click=${create}>Create job</button></header>${this.statusMessage()}
-      ${this.#jobs === null ? nothing : this.#jobs.length === 0 ? empty('There are no stream jobs yet.', html`<p class="hint">A job is a Kafka Streams application packaged as a <a href="#/plugins">plugin</a>.</p>`)
-        : table(COLUMNS, this.#jobs)}`;
+    const shown = (this.#jobs ?? []).filter(({name}) => showsInternal() || !this.#pipeline.ownerOf({kind: 'job', name}))
+      .map(job => ({...job, owner: this.#pipeline.ownerHint({kind: 'job', name: job.name})}));
+    const none = empty('There are no stream jobs yet.', html`<p class="hint">A job is a Kafka Streams application packaged as a <a href="#/plugins">plugin</a>.</p>`);
+    return html`<header>${breadcrumbs(['Jobs'])}${internalSwitch('Show internal jobs')}<button class="main" @click=${create}>Create job</button></header>${this.statusMessage()}
+      ${this.#jobs === null || !this.#pipeline.isSettled ? nothing : html`${shown.length ? table(COLUMNS, shown) : none}${hiddenHint(this.#jobs.length - shown.length, 'job')}`}`;
   }
 }
 
@@ -62,15 +67,17 @@ export class Job extends View {
   #rates = new Rates();
   #job = null;
   #plan = null;
+  #monitor;
 
   constructor(name, tab = 'plan') {
     super();
     this.#name = name;
     this.#tab = tab;
+    this.#monitor = new Monitor(this, 'job', name);
     this.watch(async () => {
       this.#job = await get(path('jobs', name));
       // The topology changes only with the plugin's version, and is unavailable until the job runs.
-      if (this.#job.engine && this.#plan?.version !== this.#job.plugin_version) {
+      if (this.#job.engine && (this.#plan === null || this.#plan.version !== this.#job.plugin_version)) {
         this.#plan = {version: this.#job.plugin_version, text: await get(path('jobs', name, 'plan'))};
       }
     }, 1500);
@@ -80,12 +87,13 @@ export class Job extends View {
     const job = this.#job;
     const url = `#/jobs/${encodeURIComponent(this.#name)}`;
     return html`<header>${breadcrumbs(['Jobs', '#/jobs'], [this.#name])}<button @click=${() => this.#restart()}>Restart</button>
-        <button class="risky" @click=${() => this.#delete()}>Delete</button></header>
-      ${tabs(url, this.#tab, {plan: 'Topology', text: 'Topology as text', settings: 'Settings'})}${this.statusMessage()}
-      ${job === null ? nothing : html`<p>${state(job.state)} ${job.detail}</p>
+        ${this.#monitor.isOwn ? html`<button class="risky" @click=${() => this.#delete()}>Delete</button>` : nothing}</header>
+      ${this.statusMessage()}${this.#monitor.banner()}
+      ${job === null ? nothing : html`<p class="long">${state(job.state)} ${job.detail}</p>
         ${job.engine ? html`<ul class="figures"><li><b>${rate(this.#rates.of('records', job.records))}</b> records</li><li><b>${count(job.lag)}</b> lag</li>
           <li><b>${count(job.state_entries)}</b> state entries</li><li><b>${count(job.late_records)}</b> late</li><li><b>${count(job.dropped_records)}</b> dropped</li>
           <li><b>${job.tasks}</b> tasks</li></ul>` : nothing}
+        ${this.#monitor.charts()}${tabs(url, this.#tab, {plan: 'Topology', text: 'Topology as text', settings: 'Settings'})}
         ${{plan: () => this.#topology(), text: () => html`<pre tabindex="0">${this.#plan?.text}</pre>`, settings: () => this.#settings()}[this.#tab]?.()}`}`;
   }
 
@@ -93,14 +101,18 @@ export class Job extends View {
     const {args, application_ids: ids = [], system_properties: properties = {}, env = {}} = this.#job;
     const program = args ? {'application.id': ids.join(', '), arguments: args.join(' '), ...Object.fromEntries(Object.entries(properties).map(([key, value]) => [`-D${key}`, value])),
       ...Object.fromEntries(Object.entries(env).map(([name, value]) => [`$${name}`, value]))} : {};
-    const all = {job: this.#job.job, plugin: `${this.#job.plugin} ${this.#job.plugin_version}`, engine: this.#job.engine, ...program, ...this.#job.config};
+    const all = {job: this.#job.job, ...this.#job.plugin && {plugin: `${this.#job.plugin} ${this.#job.plugin_version}`}, engine: this.#job.engine, ...program, ...this.#job.config};
     return html`<dl class="config">${Object.entries(all).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
   }
 
   #topology() {
-    return this.#plan ? drawing(parseTopology(this.#plan.text), {label: `Topology of ${this.#name}`, availableWidth: document.querySelector('main')?.clientWidth ?? 1000, width: 216, height: 56,
+    if (!this.#plan) {
+      return empty('The topology is available while the job runs.');
+    }
+    // The plan of a SQL job is a tree of operators, not a Kafka Streams topology.
+    return this.#job.plugin ? drawing(parseTopology(this.#plan.text), {label: `Topology of ${this.#name}`, availableWidth: document.querySelector('main')?.clientWidth ?? 1000, width: 216, height: 56,
       content: ({name, subtitle, topic}) => topic ? html`<a class="box topic" href="#/topics/${encodeURIComponent(topic)}" title=${subtitle}><small>${name}</small>${boxName(topic)}</a>`
-        : html`<div class="box step" title="${name} ${subtitle}"><small>${subtitle || 'processor'}</small>${boxName(name)}</div>`}) : nothing;
+        : html`<div class="box step" title="${name} ${subtitle}"><small>${subtitle || 'processor'}</small>${boxName(name)}</div>`}) : html`<pre tabindex="0">${this.#plan.text}</pre>`;
   }
 
   #restart() {

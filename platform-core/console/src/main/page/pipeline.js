@@ -15,6 +15,9 @@ export const idOf = ({kind, name}) => `${kind} ${name}`;
 /** @returns the URL of its page; null for an external system */
 export const hrefOf = ({kind, name}) => kind === 'external' ? null : PAGES[kind] ? link(PAGES[kind], name) : link('objects', kind, name);
 
+/** Such as “sink · PostgreSQL” or “materialized view”. */
+export const typeOf = (kind, subtitle) => !subtitle ? kind : subtitle.endsWith(` ${kind}`) ? subtitle : `${kind} · ${subtitle}`;
+
 export const refLink = ref => html`${ref.kind} <a href=${hrefOf(ref)}>${ref.name}</a>`;
 
 /** Whether the topic holds the state of Kafka or the platform. */

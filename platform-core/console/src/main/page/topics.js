@@ -1,11 +1,10 @@
 /** The topic list, and the topic page with its messages, partitions, consumers and settings. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
-import {link, parameter, setParameters} from './address.js';
+import {link, parameter} from './address.js';
 import {openDialog} from './dialog.js';
-import {redraw} from './draw.js';
 import {Rates, count, rate, size, plural} from './figures.js';
-import {isInternal} from './graph.js';
+import {Pipeline, hiddenHint, internalSwitch, isPlatformTopic, showsInternal} from './pipeline.js';
 import {request, get, path} from './platform.js';
 import {Records} from './records.js';
 import {TopicSettings} from './settings.js';
@@ -14,7 +13,7 @@ import {TIER_COLUMNS, Tiers} from './tiers.js';
 import {View, empty, state, tabs, breadcrumbs} from './view.js';
 
 const TOPIC_COLUMNS = [
-  {title: 'Topic', kind: 'name', value: topic => topic.name, cell: topic => html`<a href=${link('topics', topic.name)}>${topic.name}</a> ${health(topic)}`},
+  {title: 'Topic', kind: 'name', value: topic => topic.name, cell: topic => html`<a href=${link('topics', topic.name)}>${topic.name}</a> ${health(topic)} ${topic.owner}`},
   {title: 'Rate', kind: 'number', hint: 'Messages produced per second', value: topic => topic.rate, cell: topic => rate(topic.rate)},
   {title: 'Messages', kind: 'number', hint: 'End offsets minus start offsets. Includes transaction markers and compacted messages',
     value: topic => topic.kept, cell: topic => count(topic.kept)},
@@ -43,6 +42,7 @@ export class Topics extends View {
   #rates = new Rates();
   #topics = null;
   #tiers = new Tiers(this);
+  #pipeline = Pipeline.of(this);
 
   constructor() {
     super();
@@ -53,21 +53,18 @@ export class Topics extends View {
   }
 
   draw() {
-    const hasInternal = parameter('internal') === 'true';
-    const shown = (this.#topics ?? []).filter(topic => (hasInternal || !isInternal(topic)) && matches(topic.name));
-    return html`<header>${breadcrumbs(['Topics'])}${filterField('Search topics')}
-      <label class="switch"><input type="checkbox" .checked=${hasInternal} @change=${event => {
-        setParameters({internal: event.target.checked ? 'true' : ''});
-        redraw();
-      }}> Show internal topics</label>
+    const found = (this.#topics ?? []).filter(topic => matches(topic.name));
+    const shown = found.filter(topic => showsInternal() || !isPlatformTopic(topic) && !this.#pipeline.ownerOf({kind: 'topic', name: topic.name}));
+    return html`<header>${breadcrumbs(['Topics'])}${filterField('Search topics')}${internalSwitch('Show internal topics')}
       <button class="main" @click=${create}>Create topic</button></header>
       ${this.statusMessage()}
-      ${this.#topics === null ? nothing : shown.length ? this.#table(shown) : empty(parameter('find') ? noMatch('topic') : 'There are no topics yet.')}`;
+      ${this.#topics === null || !this.#pipeline.isSettled ? nothing
+        : html`${shown.length ? this.#table(shown) : empty(parameter('find') ? noMatch('topic') : 'You have no topics yet.')}${hiddenHint(found.length - shown.length, 'topic')}`}`;
   }
 
   #table(topics) {
     return table([...TOPIC_COLUMNS, ...topics.some(topic => this.#tiers.has(topic.name)) ? TIER_COLUMNS : []],
-      topics.map(topic => ({...topic, ...this.#tiers.sizes(topic.name)})));
+      topics.map(topic => ({...topic, ...this.#tiers.sizes(topic.name), owner: this.#pipeline.ownerHint({kind: 'topic', name: topic.name})})));
   }
 }
 
@@ -98,6 +95,7 @@ export class Topic extends View {
   #topic = null;
   #groups = null;
   #tiers = null;
+  #pipeline = Pipeline.of(this);
 
   constructor(name, tab = 'messages') {
     super();
@@ -125,7 +123,7 @@ export class Topic extends View {
         ${this.#tab === 'messages' && !this.#topic?.internal ? html`<button @click=${() => this.#view.send()}>Produce message</button>` : nothing}
         ${this.#tab === 'partitions' && isUserTopic ? html`<button @click=${() => this.#addPartitions()}>Add partitions</button>` : nothing}
         ${this.#topic?.internal ? html`<span class="state">internal</span>` : html`<button class="risky" ?disabled=${!isUserTopic} @click=${() => this.#delete()}>Delete</button>`}</header>
-      ${tabs(link('topics', this.#name), this.#tab, TABS)}
+      ${this.#pipeline.ownerNotice({kind: 'topic', name: this.#name})}${tabs(link('topics', this.#name), this.#tab, TABS)}
       ${this.#view && !this.problem ? nothing : this.statusMessage()}${this.#content()}`;
   }
 

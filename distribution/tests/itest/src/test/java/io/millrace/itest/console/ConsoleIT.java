@@ -60,8 +60,7 @@ class ConsoleIT {
             browser.click("Flow");
             browser.awaitText(" messages");
             Files.writeString(lines, "more\n".repeat(50), StandardOpenOption.APPEND);
-            browser.await(
-                    "[...document.querySelectorAll('.figures text')].some(one => parseFloat(one.textContent) > 0)");
+            browser.await("parseFloat(document.querySelector('.box.topic i').textContent) > 0");
 
             browser.click("Topics");
             browser.click("lines");
@@ -117,6 +116,9 @@ class ConsoleIT {
                             .asText())
                     .isEmpty();
             assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/units.js")))
+                            .asText())
+                    .isEmpty();
+            assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/graph.js")))
                             .asText())
                     .isEmpty();
             // Chromium logs the request for a rejected record as a page error.
