@@ -53,6 +53,8 @@ final class FreshnessEstimator {
     }
 
     private void follow(End end) {
+        // A lag may count transaction markers, so the input can end before an end that was noted.
+        pending.removeIf(noted -> noted.offset() > end.offset());
         if (pending.isEmpty() || end.offset() > pending.getLast().offset()) {
             pending.add(end);
         } else {

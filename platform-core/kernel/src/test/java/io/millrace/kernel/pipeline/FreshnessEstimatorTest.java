@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.health.PipelineObject.Progress;
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class FreshnessEstimatorTest {
 
     private static final long SAMPLE_MS = 5000;
@@ -65,6 +68,14 @@ class FreshnessEstimatorTest {
         estimator.observe(0, new Progress(10, 100), false);
         assertThat(estimator.observe(5000, new Progress(50, 60), false)).contains(new Freshness(5000, true));
         assertThat(estimator.observe(9000, new Progress(110, 0), false)).contains(new Freshness(0, false));
+    }
+
+    /** A lag may count transaction markers, which a position does not. */
+    @Test
+    void anOverstatedBacklogIsForgottenOnceItHasCaughtUp() {
+        estimator.observe(0, new Progress(0, 1000), false);
+        estimator.observe(60_000, new Progress(500, 0), false);
+        assertThat(estimator.observe(65_000, new Progress(590, 10), false)).contains(new Freshness(500, false));
     }
 
     @Test
