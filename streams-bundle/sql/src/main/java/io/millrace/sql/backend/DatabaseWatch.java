@@ -34,8 +34,6 @@ final class DatabaseWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseWatch.class);
     /** A single check can fail because a connector is restarting or moving. */
     private static final int MAX_FAILURES = 2;
-    /** A source that has caught up passes a mark in much less. */
-    private static final Duration MARK_GRACE = Duration.ofSeconds(1);
 
     private final Resources resources;
     private final LocalRest rest;
@@ -130,7 +128,10 @@ final class DatabaseWatch implements AutoCloseable {
                 watch.delay.missed();
             } else {
                 long now = System.nanoTime();
-                watch.delay.marked(server.mark(), now);
+                watch.delay.checked(server.end(), now);
+                if (resources.epochs().areSupported() && watch.delay.needsMark(position(source), now)) {
+                    watch.delay.marked(server.mark(), System.nanoTime());
+                }
             }
         }
     }
@@ -138,8 +139,7 @@ final class DatabaseWatch implements AutoCloseable {
     /** Returns how far a source is behind its database. Waits briefly for the mark of the last check. */
     Duration delay(CatalogEntry source) {
         SourceDelay delay = watch(source).delay;
-        while (!delay.at(position(source), System.nanoTime()).isZero()
-                && delay.isWithin(MARK_GRACE, System.nanoTime())) {
+        while (delay.awaitsMark(position(source), System.nanoTime())) {
             Node.pause(20);
         }
         return delay.at(position(source), System.nanoTime());

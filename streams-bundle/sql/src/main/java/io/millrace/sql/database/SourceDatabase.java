@@ -120,6 +120,11 @@ public final class SourceDatabase implements SourceServer {
         return emit("millrace", "");
     }
 
+    @Override
+    public long end() {
+        return Long.parseLong(link.use(sql -> sql.text("SELECT pg_current_wal_lsn() - '0/0'")));
+    }
+
     private long emit(String prefix, String text) {
         return Long.parseLong(link.use(
                 sql -> sql.text("SELECT pg_logical_emit_message(true, ?::text, ?::text) - '0/0'", prefix, text)));

@@ -33,6 +33,11 @@ public interface SourceServer extends AutoCloseable {
     /** Returns a position in the log after all earlier commits, which the connector will reach without further writes. */
     long mark();
 
+    /** Returns where the log ends, and writes nothing. The connector may pass that only with the next commit. */
+    default long end() {
+        return mark();
+    }
+
     /** From now on, a call that finds the catalog locked soon throws {@code CaptureOwner.BusyException}. */
     void limitLockWaits();
 
