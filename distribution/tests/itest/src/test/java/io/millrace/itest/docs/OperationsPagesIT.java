@@ -120,7 +120,7 @@ class OperationsPagesIT {
                 millrace stop
                 rm -r data etc\
                 """));
-            reader.read("docs/operate/metrics.md", node, Map.of("scrape_configs:", "# MetricsIT"));
+            reader.read("docs/operate/metrics.md", node, Map.of("scrape_configs:", "# AlertRulesIT"));
             commitTransaction(reader.bootstrap());
             reader.read("docs/build/transactions.md", node, Map.of());
             reader.read("docs/build/queues.md", node, Map.of("Map<String, Object> settings", "# ShareGroupsTest"));

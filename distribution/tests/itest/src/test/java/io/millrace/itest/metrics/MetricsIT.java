@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
-import io.millrace.itest.support.PageBlock;
 import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.Result;
 import io.millrace.testing.Suite;
@@ -25,11 +24,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.AttributeNotFoundException;
 import javax.management.InstanceNotFoundException;
@@ -56,8 +52,6 @@ class MetricsIT {
     /** A name, its labels, and a number. */
     private static final Pattern SAMPLE =
             Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-zA-Z_][a-zA-Z0-9_]*=\"(?:[^\"\\\\]|\\\\.)*\",?)*})? (NaN|[+-]Inf|-?[0-9.]+(?:[eE][+-]?[0-9]+)?)");
-
-    private static final Pattern METRIC = Pattern.compile("\\b(?:kafka|millrace|jvm|process|system)_[a-z0-9_]+");
 
     @TempDir
     private static Path folder;
@@ -132,35 +126,10 @@ class MetricsIT {
         assertThat(number(samples, "process_open_fds")).isPositive();
     }
 
-    /** An alert on a name that nobody has never fires. */
     @Test
-    void whatThePageAlertsOnAndItsDashboardShowsIsThere() throws IOException {
-        Path docs = Path.of("..", "..", "..", "docs");
-        String expressions = String.join("\n", alerts(Files.readString(docs.resolve("operate/metrics.md"))));
-        Set<String> there = scrape().keySet().stream().map(name -> name.replaceFirst("\\{.*", "")).collect(Collectors.toSet());
-        Set<String> missing = METRIC.matcher(expressions + Files.readString(docs.resolve("grafana-millrace.json"))).results().map(MatchResult::group)
-                // There is no job and no SQL view here.
-                .filter(name -> !name.startsWith("millrace_stream_") && !name.equals("millrace_sql_healthy") && !there.contains(name)).collect(Collectors.toCollection(TreeSet::new));
-        assertThat(missing).isEmpty();
-        assertThat(METRIC.matcher(expressions).results().count()).isGreaterThan(10);
-    }
-
-    private static List<String> alerts(String page) {
-        String alerts = page.substring(page.indexOf("## Alerts"), page.indexOf("## Metric names"));
-        return alerts.lines().filter(line -> line.startsWith("| `")).map(line -> line.split("`")[1]).toList();
-    }
-
-    @Test
-    void prometheusTakesThePagesExampleItsAlertsAndWhatItScrapes() throws Exception {
+    void prometheusAcceptsAScrape() throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(programs -> Files.isExecutable(Path.of(programs, "promtool"))),
-                "what the page has for Prometheus is not tested: there is no promtool");
-        String page = Files.readString(Path.of("..", "..", "..", "docs", "operate/metrics.md"));
-        Path example = Files.writeString(folder.resolve("prometheus.yml"),
-                PageBlock.of(page).stream().filter(block -> block.language().equals("yaml")).findFirst().orElseThrow().text());
-        Path rules = Files.writeString(folder.resolve("rules.yml"), alerts(page).stream().map(alert -> "  - {alert: one, expr: '" + alert + "'}\n")
-                .collect(Collectors.joining("", "groups:\n- name: page\n  rules:\n", "")));
-        Result checked = Result.of(LIMIT, List.of("sh", "-c", "promtool check config \"$0\" && promtool check rules --lint=none \"$1\"", example.toString(), rules.toString()), Map.of());
-        assertThat(checked.exitCode()).as(checked.output()).isZero();
+                "the scrape is not checked: there is no promtool");
         Path scrape = Files.writeString(folder.resolve("scrape.txt"), text());
         Result read = Result.of(LIMIT, List.of("sh", "-c", "promtool check metrics < \"$0\"", scrape.toString()), Map.of());
         assertThat(read.exitCode()).as("0, or 3 where it would choose other names than Kafka's: %s", read.output()).isIn(0, 3);
