@@ -39,7 +39,7 @@ class PipelineStatusTest {
                         "KIND    NAME     STATE    BEHIND  LAG    RECORDS/S",
                         "source  shop     FAILED   41 s    -      -          <- first stuck step",
                         "view    other    RUNNING  0 s     1,200  0.5",
-                        "view    revenue  WAITING  >41 s   0      0          waits for source shop")
+                        "view    revenue  WAITING  >=41 s  0      0          waits for source shop")
                 .noneMatch(line -> line.contains("sql-"));
         assertThat(new PipelineSummary(status.get("pipeline")).tableWithParts())
                 .anyMatch(line -> line.matches("connector +sql-shop-1f .* part of source shop"));

@@ -80,7 +80,7 @@ final class FlowGraph {
     private Step step(Report report) {
         Id id = report.id();
         Optional<Freshness> inputs = upstream(id).stream()
-                .flatMap(input -> reports.get(input).freshness().stream())
+                .map(input -> reports.get(input).freshness().orElse(Freshness.UNKNOWN))
                 .reduce(Freshness::worse);
         Optional<Freshness> freshness = report.freshness()
                 .map(own -> inputs.map(own::worse).orElse(own))

@@ -63,6 +63,13 @@ class FlowGraphTest {
     }
 
     @Test
+    void anInputOfUnknownFreshnessLeavesALowerBound() {
+        assertThat(steps(report("source:s", "", "", "", null, null), report("view:v", "source:s", "", "", 0L, null)))
+                .extracting(Step::freshnessSeconds, Step::freshnessAtLeast)
+                .containsExactly(tuple(null, false), tuple(0.0, true));
+    }
+
+    @Test
     void aCycleStillHasAFirstStuckStep() {
         assertThat(steps(
                         report("job:a", "topic:x", "topic:y", "", 0L, STUCK),

@@ -135,7 +135,7 @@ public final class PipelineSummary {
             text(object, "name"),
             text(object, "state"),
             object.get("freshness_seconds") instanceof Number seconds
-                    ? (isSet(object, "freshness_at_least") ? ">" : "")
+                    ? (isSet(object, "freshness_at_least") ? ">=" : "")
                             + StatusSummary.formatDuration(Duration.ofSeconds(Math.round(seconds.doubleValue())))
                     : "-",
             figure(object.get("lag")),
