@@ -264,10 +264,10 @@ final class PageReader implements AutoCloseable {
             String printed = Files.exists(output()) ? Files.readString(output()) : "";
             String errors = Files.exists(errors()) ? Files.readString(errors()) : "";
             String code = Files.exists(code()) ? Files.readString(code()).strip() : "";
-            // The output on the page may be an error message.
+            // The output on the page may be an error message, or a finding that also makes the command fail.
             boolean isAsShown = example.printed() == null
                     ? code.equals("0")
-                    : !code.isEmpty() && example.prints(code.equals("0") ? printed : errors);
+                    : !code.isEmpty() && example.prints(code.equals("0") || errors.isEmpty() ? printed : errors);
             return isAsShown
                     ? Optional.empty()
                     : Optional.of("%n%s: %s%n%s%n%s%n%s"
