@@ -26,7 +26,7 @@ const COUNTS = [
 
 /** A sum is unknown if any part is. */
 function total(queue, of) {
-  const numbers = queue.partitions?.map(of) ?? [null];
+  const numbers = queue.partitions?.length ? queue.partitions.map(of) : [null];
   return known(...numbers) ? numbers.reduce((sum, number) => sum + number, 0) : null;
 }
 

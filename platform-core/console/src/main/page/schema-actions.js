@@ -6,8 +6,8 @@ import {request, path} from './platform.js';
 
 export const TYPES = {AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema'};
 
-/** A browser would resolve the path segments . and .., so the subject is qualified with the default context. */
-export const inPath = subject => `:.:${subject}`;
+/** A browser would resolve the path segments . and .., so such a subject is qualified with the default context. */
+export const inPath = subject => /^\.\.?$/.test(subject) ? `:.:${subject}` : subject;
 
 function parseReference(line) {
   const [, name, subject, version] = /^([^=]+)=(.+):(\d+)$/.exec(line) ?? [];

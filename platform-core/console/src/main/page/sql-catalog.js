@@ -19,6 +19,7 @@ export class Catalog {
   #pipeline;
   #objects = null;
   #keywords = null;
+  #loads = 0;
   /** By topic. Its columns are inferred from records, so they are requested only when needed. */
   #described = new Map();
 
@@ -42,6 +43,7 @@ export class Catalog {
 
   /** Runs one statement at a time, because a user's sessions may be limited. */
   async load() {
+    const load = ++this.#loads;
     this.#keywords ??= new Set((await queryRows('SELECT word FROM pg_get_keywords()')).map(row => row.word));
     const tables = new Set((await queryRows('SHOW TABLES')).map(row => row.name));
     const relations = Map.groupBy(await queryRows(COLUMNS), row => JSON.stringify([row.nspname, row.relname]));
@@ -55,7 +57,10 @@ export class Catalog {
     const sinks = (await queryRows('SHOW SINKS')).map(({name}) => ({name, sql: this.#sql(name), kind: 'sink', columns: []}));
     const names = new Set(declared.map(object => object.name));
     const topics = (await get('console/data/topics')).topics.filter(topic => !isPlatformTopic(topic) && !names.has(topic.name));
-    this.#objects = [...declared, ...sinks, ...topics.map(({name}) => ({name, sql: this.#sql(name), kind: 'topic'}))];
+    // A later load may have seen a statement's effect.
+    if (load === this.#loads) {
+      this.#objects = [...declared, ...sinks, ...topics.map(({name}) => ({name, sql: this.#sql(name), kind: 'topic'}))];
+    }
   }
 
   /** Resolves to no columns if the topic cannot be described; the list shows why. */

@@ -86,8 +86,12 @@ export class Query {
     return this.#request !== null;
   }
 
-  /** Stops the previous statement. Resolves when this one has ended, failed or been stopped. */
-  async run(sql) {
+  /**
+   * Stops the previous statement. Resolves when this one has ended, failed or been stopped.
+   *
+   * @param {() => void} [onLive] called when a subscription begins, which does not end by itself
+   */
+  async run(sql, onLive) {
     this.stop();
     const request = this.#request = new AbortController();
     [this.result, this.messages, this.error] = [null, [], null];
@@ -96,6 +100,9 @@ export class Query {
       for await (const event of events(sql, this.#session.settings, request.signal)) {
         request.signal.throwIfAborted();
         this.#accept(event);
+        if (event.live) {
+          onLive?.();
+        }
         if (this.result?.isTruncated) {
           request.abort();
         }
@@ -147,7 +154,7 @@ export class Query {
   #drawResult(chart) {
     const {columns, rows, isLive, isTruncated, isComplete} = this.result;
     const status = [plural(rows.length, 'row'), rows.length > SHOWN_ROWS && `the table shows ${SHOWN_ROWS}`,
-      isTruncated ? 'truncated at the limit of this page' : this.isRunning ? isLive ? 'live' : 'running' : !isComplete && 'stopped'];
+      isTruncated ? 'truncated: the run stopped at the limit of this page' : this.isRunning ? isLive ? 'live' : 'running' : !isComplete && 'stopped'];
     const kind = column => column.isNumber ? 'number' : nothing;
     return html`<div class="result-status"><p class="hint" role="status">${status.filter(Boolean).join(' · ')}</p>
         <button class="small" @click=${() => this.#export()}>Export CSV</button></div>${chart?.draw(columns, rows) ?? nothing}

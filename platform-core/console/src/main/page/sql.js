@@ -43,13 +43,12 @@ export class Sql extends View {
     }
     this.#hasRun = true;
     remember(sql);
-    await this.#query.run(sql);
+    const refresh = () => this.isOpen && /\b(create|drop|alter)\b/i.test(sql) && this.attempt(this.#loadCatalog, this.#loadCatalog);
+    await this.#query.run(sql, refresh);
     if (this.#query.error?.position) {
       markError(this.#query.error.position);
     }
-    if (this.isOpen && /\b(create|drop|alter)\b/i.test(sql)) {
-      await this.attempt(this.#loadCatalog, this.#loadCatalog);
-    }
+    refresh();
   }
 
   draw() {

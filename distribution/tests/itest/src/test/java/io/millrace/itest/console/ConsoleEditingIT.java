@@ -3,9 +3,11 @@ package io.millrace.itest.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.Browser;
 import io.millrace.itest.support.CopiedDatabase;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.Result;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -13,8 +15,10 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -46,7 +50,12 @@ class ConsoleEditingIT {
         assumeTrue(
                 Browser.executable().isPresent(), "chromium is not on the PATH; install the Debian package chromium");
         proxy = new PrefixProxy();
-        node = Millrace.start(directory.resolve("data"), "--set", "http.public.url=" + proxy.url());
+        node = Millrace.start(
+                directory.resolve("data"),
+                "--set",
+                "http.public.url=" + proxy.url(),
+                "--set",
+                "group.share.max.record.lock.duration.ms=3600000");
         proxy.forwardTo(node.url(), HttpClient.newBuilder());
         browser = Browser.open(Browser.executable().orElseThrow(), directory, proxy.url() + "/#/schemas");
         browser.resize(1280, 800);
@@ -97,7 +106,7 @@ class ConsoleEditingIT {
                 .hasSize(10_001);
         run(
                 "SELECT generate_series(1, 10001)",
-                "10,000 rows · the table shows 500 · truncated at the limit of this page");
+                "10,000 rows · the table shows 500 · truncated: the run stopped at the limit of this page");
         assertThat(Files.readAllLines(browser.download("Export CSV", directory, "result-truncated.csv")))
                 .hasSize(10_001);
     }
@@ -194,6 +203,8 @@ class ConsoleEditingIT {
         browser.choose("Versions", "all");
         browser.click("Delete");
         browser.awaitTexts("td.name", "bill-value", "money.proto");
+        register(":.team:..", "AVRO", "\"bytes\"", "");
+        browser.awaitText("\"bytes\"");
 
         register("orders-value", "AVRO", order.formatted(""), "");
         browser.click("New version");
@@ -259,6 +270,55 @@ class ConsoleEditingIT {
             inspect("copies");
             node.send("DELETE", "/copies/replica", null);
         }
+    }
+
+    @Test
+    void aQueueShowsItsLockedWaitingAndDeadRecords() throws Exception {
+        createTopic("jobs", Map.of());
+        createTopic("dlq.jobs", Map.of("errors.deadletterqueue.group.enable", "true"));
+        Result configured = Millrace.command(
+                TIMEOUT,
+                "group",
+                "config",
+                "workers",
+                "share.auto.offset.reset=earliest",
+                "share.record.lock.duration.ms=3600000",
+                "share.retry.backoff.ms=3600000",
+                "errors.deadletterqueue.topic.name=dlq.jobs",
+                "errors.deadletterqueue.copy.record.enable=true",
+                "--url",
+                node.url());
+        assertThat(configured.exitCode()).as(configured.output()).isZero();
+        produce(IntStream.range(0, 10)
+                .mapToObj(i -> new ProducerRecord<String, String>("jobs", "job " + i))
+                .toList());
+        List<JsonNode> records = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            node.send("POST", "/queues/workers/receive", "{\"topic\":\"jobs\",\"wait_ms\":60000}")
+                    .path("records")
+                    .forEach(records::add);
+        }
+        assertThat(records).hasSize(6);
+        List<String> actions = List.of("reject", "release", "release");
+        for (int i = 0; i < actions.size(); i++) {
+            node.send(
+                    "POST",
+                    "/queues/workers/" + actions.get(i),
+                    "{\"receipts\":[" + records.get(i).get("receipt") + "]}");
+        }
+
+        open("Queues");
+        browser.awaitTexts("tbody td", "workers", "jobs", "1", "9", "4", "3", "2", "1");
+        inspect("queues");
+        browser.click("Consumers");
+        browser.await(
+                "document.querySelector('h1').innerText === 'Consumer groups' && document.querySelector('table, .empty') !== null");
+        assertThat(browser.value("document.body.innerText").asText()).doesNotContain("workers");
+        browser.value("location.hash = '#/groups/workers'");
+        browser.awaitTexts(".tiles b", "4", "3", "2", "1");
+        inspect("queue");
+        browser.click("Show the dead records");
+        browser.awaitText("job 0");
     }
 
     private static void open(String page) {
