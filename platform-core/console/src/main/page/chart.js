@@ -66,7 +66,7 @@ export class Chart {
       width: Math.max(120, element.clientWidth), height: HEIGHT, padding: [8, 28, 0, 0], legend: {show: false}, cursor: {show: false},
       scales: {x: {range: (_, __, last) => last === null ? [null, null] : [Math.min(this.#data[0][0], this.#data[0].at(-1) - MIN_SECONDS), this.#data[0].at(-1)]},
         y: {range: (_, __, top) => [0, top > 0 ? top * 1.15 : 1]}},
-      axes: [{...axis, space: 90, size: 24, incrs: [1, 5, 15, 30, 60, 300, 600, 1200, 1800], values: (_, ticks) => ticks.map(tick => new Date(tick * 1000).toLocaleTimeString([], {hourCycle: 'h23'}))}, {...axis, size: 56, ...this.#isInteger && {incrs: INTEGER_STEPS}, values: (_, ticks) => ticks.map(this.#format)}],
+      axes: [{...axis, space: 70, size: 24, incrs: [1, 5, 15, 30, 60, 120, 300, 600, 1200, 1800], values: (_, ticks) => ticks.map(tick => new Date(tick * 1000).toLocaleTimeString([], {hourCycle: 'h23'}))}, {...axis, size: 56, ...this.#isInteger && {incrs: INTEGER_STEPS}, values: (_, ticks) => ticks.map(this.#format)}],
       series: [{}, ...this.#names.map((_, i) => ({stroke: () => colour(i ? '--second' : '--accent'), fill: i ? undefined : () => `color-mix(in srgb, ${colour('--accent')} 12%, transparent)`,
         width: 2, points: {show: false}}))],
     }, this.#data, element);

@@ -53,12 +53,12 @@ export class Flow extends View {
       ${pipeline.isSettled ? html`${incompleteNotice(pipeline)}${troubled.map(object => problemCard(object, pipeline))}${this.#findings()}${this.#flow()}` : nothing}`;
   }
 
-  /** Renders the findings that no object's problem explains. One about a part gets the name of its owner. */
+  /** Renders the findings that no problem card explains. One about a part gets the name of its owner. */
   #findings() {
     const findings = (this.#status?.health ?? []).filter(finding => finding.state !== 'OK').map(finding => {
       const subject = {kind: FINDING_KINDS.get(finding.kind) ?? finding.kind, name: finding.kind === 'task' ? finding.name.replace(/-\d+$/, '') : finding.name};
       return {...finding, object: this.#pipeline.ownerOf(subject) ?? this.#pipeline.find(subject)};
-    }).filter(({object}) => !object?.problem);
+    }).filter(({object}) => !object?.problem && !object?.waiting_for);
     return findings.length ? html`<ul class="findings">${findings.map(finding => html`<li class=${finding.state === 'STARTING' ? 'calm' : nothing}>${state(finding.state)}
       <b>${finding.object ? refLink(finding.object) : `${finding.kind} ${finding.name}`}</b> ${finding.detail}</li>`)}</ul>` : nothing;
   }

@@ -10,11 +10,13 @@ const HISTORY_INTERVAL_MS = 5000;
 export const freshness = object => `${object.freshness_at_least ? '≥ ' : ''}${seconds(object.freshness_seconds)}`;
 
 const isPaused = state => state === 'PAUSED' || state === 'STOPPED';
+/** An empty group is one without members, which says nothing about a queue's records. */
+const stateLabel = state => state === 'EMPTY' ? 'idle' : state.toLowerCase().replaceAll('_', ' ');
 const trouble = ({problem, state}) => isPaused(state) ? state.toLowerCase() : problem.stuck ? 'stuck' : 'degraded';
 
 /** @returns {{label: string, tone: 'good'|'bad'|'warn'|'calm'}} one word for the object's condition */
 export function condition({problem, waiting_for: waitingFor, state}) {
-  const label = waitingFor && !isPaused(state) ? 'waiting' : problem ? trouble({problem, state}) : state.toLowerCase().replaceAll('_', ' ');
+  const label = waitingFor && !isPaused(state) ? 'waiting' : problem ? trouble({problem, state}) : stateLabel(state);
   return {label, tone: /stuck|fail/.test(label) ? 'bad' : /waiting|degraded|paused|stopped/.test(label) ? 'warn' : /running|streaming|mirroring|stable/.test(label) ? 'good' : 'calm'};
 }
 

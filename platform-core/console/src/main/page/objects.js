@@ -11,7 +11,6 @@ import {Query, queryRows, quote} from './sql-query.js';
 import {filterField, matches, noMatch, table} from './table.js';
 import {View, breadcrumbs, empty, notice, tabs} from './view.js';
 
-const MAX_ROWS = 1000;
 const FORBIDDEN = 'You do not have permission to see the pipeline. That requires the Describe ACL on the cluster.';
 
 const NAME = {title: 'Name', kind: 'name', value: ref => ref.name, cell: ref => html`<a href=${hrefOf(ref)}>${ref.name}</a>`};
@@ -109,7 +108,7 @@ export class SqlObject extends View {
   }
 
   #select(relation) {
-    this.#run(`SELECT * FROM ${relation.sql} LIMIT ${MAX_ROWS}`);
+    this.#run(`SELECT * FROM ${relation.sql}`);
   }
 
   #run(statement) {
