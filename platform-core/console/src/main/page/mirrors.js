@@ -11,20 +11,28 @@ export class Mirrors extends View {
   #name;
   #mirrors = null;
   #monitors = new Map();
+  #isServed = true;
 
   /** @param {string} [name] of the only mirror to show */
   constructor(name) {
     super();
     this.#name = name;
     this.watch(async () => {
-      this.#mirrors = name === undefined ? await get('mirrors') : [await get(path('mirrors', name))];
-      this.#mirrors.filter(mirror => !this.#monitors.has(mirror.name)).forEach(mirror => this.#monitors.set(mirror.name, new Monitor(this, 'mirror', mirror.name)));
+      this.#mirrors = name === undefined ? await this.#list() : [await get(path('mirrors', name))];
+      this.#mirrors?.filter(mirror => !this.#monitors.has(mirror.name)).forEach(mirror => this.#monitors.set(mirror.name, new Monitor(this, 'mirror', mirror.name)));
     }, 2000);
+  }
+
+  async #list() {
+    const mirrors = await get('mirrors').catch(error => error.status === 404 ? null : Promise.reject(error));
+    this.#isServed = mirrors !== null;
+    return mirrors;
   }
 
   draw() {
     const none = empty('There are no mirrors.', html`<p><code>millrace mirror create</code> mirrors another cluster.</p>`);
     return html`<header>${this.#name === undefined ? breadcrumbs(['Mirrors']) : breadcrumbs(['Mirrors', '#/mirrors'], [this.#name])}</header>${this.statusMessage()}
+      ${this.#isServed ? nothing : notice(html`Mirrors need the built-in broker, which a node with <code>--kafka</code> does not run.`)}
       ${this.#mirrors?.length === 0 ? none : this.#mirrors?.map(mirror => html`
         ${this.#name === undefined ? html`<h2><a href=${link('mirrors', mirror.name)}>${mirror.name}</a></h2>` : nothing}${section(mirror, this.#monitors.get(mirror.name))}`)}`;
   }
