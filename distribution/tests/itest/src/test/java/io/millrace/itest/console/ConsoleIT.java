@@ -60,7 +60,7 @@ class ConsoleIT {
             browser.click("Flow");
             browser.awaitText(" messages");
             Files.writeString(lines, "more\n".repeat(50), StandardOpenOption.APPEND);
-            browser.await("parseFloat(document.querySelector('.box.topic i').textContent) > 0");
+            browser.await("/^[0.]*[1-9][0-9.]*.s /.test(document.querySelector('.box.topic i').textContent)");
 
             browser.click("Topics");
             browser.click("lines");
