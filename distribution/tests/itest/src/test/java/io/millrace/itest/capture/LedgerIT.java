@@ -2,7 +2,9 @@ package io.millrace.itest.capture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
@@ -99,6 +101,7 @@ class LedgerIT {
             List<String> copied = rows(copy, ENTRIES);
             assertThat(copied).as("duplicate entries").doesNotHaveDuplicates();
             assertThat(copied).isEqualTo(entries);
+            checkPipeline(millrace, postgres, source);
             System.out.printf("%d entries in %d accounts are equal after %d kills%n", entries.size(), ACCOUNTS, KILLS);
         } finally {
             stopped = true;
@@ -106,6 +109,28 @@ class LedgerIT {
                 millrace.close();
             }
         }
+    }
+
+    /** The source writes in transactions, so each partition ends with a marker that the sink never commits. */
+    private static void checkPipeline(Millrace node, EmbeddedPostgres postgres, Connection source) throws Exception {
+        PipelineObjects pipeline = PipelineObjects.of(node);
+        assertThat(PipelineObjects.refs(pipeline.awaitFresh("connector from-entries"), "inputs"))
+                .singleElement()
+                .asString()
+                .matches("external [\\w.]+:" + postgres.port() + "/postgres");
+        JsonNode sink = pipeline.awaitFresh("connector to-entries");
+        assertThat(PipelineObjects.refs(sink, "inputs")).containsExactly("topic ledger-entries");
+        assertThat(PipelineObjects.refs(sink, "parts")).containsExactly("group connect-to-entries");
+
+        node.send("PUT", "/connectors/to-entries/stop", null);
+        pipeline.await(
+                "connector to-entries",
+                object -> object.path("state").asText().equals("STOPPED")
+                        && object.path("lag").asLong(-1) == 0);
+        execute(source, "INSERT INTO entries (account, amount) VALUES (1, 1), (2, -1)");
+        sink = pipeline.await(
+                "connector to-entries", object -> object.path("lag").asLong() == 2);
+        assertThat(sink.at("/problem/fix").asText()).isEqualTo("run millrace connector resume to-entries");
     }
 
     private void transfer(EmbeddedPostgres postgres, Random random) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.DiaryConnectors;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SeveralNodes;
 import io.millrace.itest.support.TopicTail;
@@ -83,6 +84,9 @@ class ConnectorTasksInClusterIT {
         first.kill();
         awaitTasks(second, 3L, 3L);
         awaitProgress(second);
+        JsonNode source = PipelineObjects.of(third)
+                .await("connector " + SOURCE, object -> object.path("rate").asDouble() > 0);
+        assertThat(PipelineObjects.refs(source, "outputs")).containsExactly("topic " + SOURCE);
         second.send("PUT", "/connectors/" + SOURCE + "/stop", null);
         connectors.awaitStates(second, SOURCE, "STOPPED");
         Map<String, List<Long>> byTask = TopicTail.committed(second.bootstrap(), SOURCE).stream()

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.itest.support.Browser;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.PluginFile;
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -131,6 +132,14 @@ class FailingTasksIT {
         for (String step : STEPS) {
             await(step + " to fail", () -> task(step).path("trace").asText().contains(step + " failed"));
         }
+        PipelineObjects pipeline = PipelineObjects.of(nodes.getLast());
+        for (String step : List.of("commit", "poll", "put", "flush", "crash")) {
+            JsonNode problem =
+                    pipeline.awaitCause("connector " + step, step + " failed").path("problem");
+            assertShowsError(problem.toString(), step);
+            assertThat(problem.path("stuck").asBoolean()).as(step).isTrue();
+        }
+        pipeline.await("connector put", sink -> sink.path("lag").asLong() > 0);
         String restarts = "millrace_connect_task_restarts_total{connector=\"crash\"";
         double before = sum(restarts);
         await("a whole run of the crashing task", () -> {

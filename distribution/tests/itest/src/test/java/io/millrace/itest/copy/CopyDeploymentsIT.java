@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.Browser;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
@@ -140,6 +141,13 @@ class CopyDeploymentsIT extends CopyFixture {
             String path = "/copies/" + source.name();
             assertThat(secured.send("nobody", "GET", path, "").statusCode()).isEqualTo(403);
             checkThatMonitoringSeesNoRows(secured);
+            JsonNode copy = PipelineObjects.of(secured).awaitFresh("copy " + source.name());
+            assertThat(PipelineObjects.refs(copy, "inputs"))
+                    .containsExactly(source.url().replaceFirst(".*@", "external "));
+            assertThat(PipelineObjects.refs(copy, "outputs"))
+                    .containsExactly(target.url().replaceFirst(".*@", "external "));
+            assertThat(PipelineObjects.refs(copy, "parts"))
+                    .contains("connector " + source.name(), "topic millrace-copy-" + source.name());
             secured.succeed("POST", path + "/verify", "");
             secured.await(
                     "the verification",

@@ -12,6 +12,7 @@ import io.millrace.itest.programs.TemperatureAlarms;
 import io.millrace.itest.programs.WordCount;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.TopicTail;
 import io.millrace.testing.Suite;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -66,7 +68,7 @@ class KafkaStreamsJobsIT {
     }
 
     /** Every job goes on with its state and from its positions. */
-    private void change(Millrace millrace, String toEngine) throws IOException, InterruptedException {
+    private void change(Millrace millrace, String toEngine) throws Exception {
         engine = toEngine;
         for (String job : JOBS) {
             millrace.send("DELETE", "/jobs/" + job, null);
@@ -76,6 +78,10 @@ class KafkaStreamsJobsIT {
             awaitJob(millrace, job, "RUNNING");
             assertThat(millrace.get("/jobs/" + job).path("engine").asText()).isEqualTo(toEngine);
         }
+        JsonNode words = PipelineObjects.of(millrace).awaitFresh("job words");
+        List<String> topics = Stream.of("inputs", "outputs", "parts").flatMap(field -> PipelineObjects.refs(words, field).stream())
+                .filter(ref -> ref.startsWith("topic ") && !ref.contains("job.checkpoint")).map(ref -> ref.substring("topic ".length())).toList();
+        assertThat(topics).hasSize(4).isSubsetOf(millrace.get("/topics").valueStream().map(JsonNode::asText).toList());
     }
 
     private String update(String release, String greeting) throws IOException, InterruptedException {
@@ -118,6 +124,7 @@ class KafkaStreamsJobsIT {
             startAll(first);
             awaitJob(first, "regions", "WAITING waits for the topics [page-views, user-regions] to exist");
             assertThat(Millrace.command(LIMIT, "status", "--data", data.toString()).output()).contains("waits for the topics [page-views, user-regions] to exist");
+            assertThat(PipelineObjects.of(first).awaitCause("job regions", "waits for the topics").at("/problem/fix").asText()).startsWith("create the topics");
             start(first, "elsewhere", "WordCount", ", \"bootstrap.servers\": \"kafka:9092\", \"producer.application.id\": \"x\"");
             assertThat(job(first, "elsewhere")).startsWith("FAILED ").contains("bootstrap.servers").contains("producer.application.id");
             first.send("DELETE", "/jobs/elsewhere", null);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.itest.support.Browser;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.itest.support.SeveralNodes;
@@ -213,10 +214,18 @@ class SecuredMirrorIT {
         send(source, "payments", "p3");
         startTarget();
         awaitFinding("refused the login");
+        assertThat(PipelineObjects.of(target)
+                        .awaitCause("mirror prod", "refused the login")
+                        .at("/problem/fix")
+                        .asText())
+                .contains("--client-config");
         assertThat(mirror(3, "status prod")).containsPattern("payments +stalled +1 +unknown +unknown");
 
         mirror(0, "update prod --bandwidth 10MiB --client-config " + clientConfig(NEW_PASSWORD));
         awaitHealthy();
+        JsonNode object = PipelineObjects.of(target).awaitFresh("mirror prod");
+        assertThat(PipelineObjects.refs(object, "inputs")).containsExactly("external " + source.kafkaAddress());
+        assertThat(PipelineObjects.refs(object, "outputs")).contains("topic payments", "topic orders.eu");
         assertThat(has(revoked)).isFalse();
         assertThat(mirror(0, "verify prod"))
                 .containsPattern("orders.eu +equal +2 ")

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.itest.support.SeveralNodes;
@@ -129,6 +130,13 @@ class HttpQueueIT {
                             .post("receive", "{\"topic\": \"jobs\", \"format\": \"avro\", \"wait_ms\": 60000}")
                             .body())
                     .contains("\"key\":7,\"value\":7");
+            // That record is still locked, and only one of the nodes leads its partition.
+            for (Millrace node : List.of(first, second)) {
+                assertThat(node.get("/console/data/groups/workers").findValuesAsText("locked"))
+                        .containsOnlyOnce("1");
+            }
+            PipelineObjects.of(second)
+                    .await("queue workers", queue -> queue.path("lag").asLong() == 1);
         }
     }
 
@@ -142,6 +150,10 @@ class HttpQueueIT {
                 first.awaitReady();
                 second.awaitReady();
                 checkDelivery(kafka.bootstrap(), at(first), at(second));
+                assertThat(PipelineObjects.refs(PipelineObjects.of(second).awaitFresh("queue workers"), "inputs"))
+                        .containsExactly("topic jobs");
+                assertThat(second.get("/console/data/groups/workers").findValuesAsText("locked"))
+                        .containsOnly("null");
             }
         }
     }

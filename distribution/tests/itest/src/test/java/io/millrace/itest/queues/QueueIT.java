@@ -2,8 +2,10 @@ package io.millrace.itest.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.TopicTail;
 import io.millrace.testing.Suite;
@@ -58,6 +60,7 @@ class QueueIT {
                 node.await("the dead letter", TIMEOUT, () -> !deadLetters(node).isEmpty());
                 produce(node, "locked");
                 node.await("a lock", TIMEOUT, () -> !member.poll(POLL).isEmpty());
+                checkFigures(node);
                 node.kill();
             } finally {
                 member.close(Duration.ZERO);
@@ -74,6 +77,17 @@ class QueueIT {
             assertThat(run(node, "consume jobs --queue workers --follow --count 1"))
                     .contains("printed");
         }
+    }
+
+    /** One record is delayed, one is locked and one is dead. */
+    private static void checkFigures(Millrace node) throws Exception {
+        JsonNode queue = PipelineObjects.of(node)
+                .await("queue workers", object -> object.path("lag").asLong() == 2);
+        assertThat(PipelineObjects.refs(queue, "inputs")).containsExactly("topic jobs");
+        assertThat(PipelineObjects.refs(queue, "outputs")).containsExactly("topic dlq.jobs");
+        JsonNode group = node.get("/console/data/groups/workers");
+        assertThat(group.at("/partitions/0").toString()).contains("\"locked\":1,\"waiting\":1,\"pending_dead\":0");
+        assertThat(group.path("dead_letters").asLong()).isOne();
     }
 
     /** Acknowledges each record as its value says, and returns the values with their delivery counts. */
