@@ -29,12 +29,13 @@ final class GroupCommit implements AutoCloseable {
     /** A file of the journal that is full is free again when its logs' own files are synced. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final int DIRECT_SYNC_DIVISOR = 25;
     /** In the queue it ends the committing thread. */
     private static final LogFlush END = LogFlush.end();
 
     private final LinkedBlockingQueue<LogFlush> requested = new LinkedBlockingQueue<>();
     private final LogThreads threads;
-    private final Flushers flushers;
+    private final SegmentSyncer<LogFlush> flushers;
     private final FlushTimes times;
     /** Null if there is none: then each log's own file is synced. */
     private final Journal journal;
@@ -52,7 +53,7 @@ final class GroupCommit implements AutoCloseable {
     /** @param onFailure told of what the journal's disk did, by whoever commits */
     GroupCommit(FlushTimes times, Journal journal, LogThreads threads, Consumer<Exception> onFailure) {
         this.threads = threads;
-        this.flushers = new Flushers(threads);
+        this.flushers = new SegmentSyncer<>(threads, LogFlush::run);
         this.later = threads.scheduler("flush-timer");
         this.times = times;
         this.journal = journal;
@@ -68,12 +69,12 @@ final class GroupCommit implements AutoCloseable {
         return times;
     }
 
-    /** Records an fsync of a log's own segments, which made this many more records durable. */
-    void segmentSynced(long nanos, long records) {
-        times.flushed(nanos, records);
-        if (journal != null) {
-            journal.segmentSynced(nanos);
-        }
+    /**
+     * Returns the threshold of {@link CommitPath}: about 40 KB, where both paths were measured to be equally fast, or less with a small journal. It grows
+     * with the wait for a syncing thread. Otherwise that wait would queue enough batches to keep many logs on the slower path.
+     */
+    int directSyncBytes() {
+        return journal == null ? Integer.MAX_VALUE : (int) (journal.roundBytes() / DIRECT_SYNC_DIVISOR * flushers.slowdown());
     }
 
     /**
@@ -84,24 +85,15 @@ final class GroupCommit implements AutoCloseable {
     boolean stage(LogFlush log, long baseOffset, long endOffset, ByteBuffer batches) {
         int bytes = batches.remaining();
         try {
-            return journal != null && journal.wants(bytes, flushers.waiting())
+            return journal != null && journal.wants(bytes)
                     && journal.add(log, baseOffset, endOffset, bytes, space -> space.put(batches).flip()) == Journal.Room.TAKEN;
         } catch (IOException memoryDoesNotFail) {
             throw new UncheckedIOException(memoryDoesNotFail);
         }
     }
 
-    /** Whether that many new bytes of a log are synced there only. By whoever has the turn to commit. */
-    boolean isForOwnFile(long bytes) {
-        boolean wanted = journal.wants(bytes, flushers.waiting());
-        if (!wanted) {
-            journal.leaves(bytes);
-        }
-        return !wanted;
-    }
-
     void request(LogFlush log) {
-        if (journal == null) {
+        if (journal == null || log.isSyncedDirectly()) {
             flushers.request(log);
         } else if (log.markQueued()) {
             requested.add(log);
@@ -113,7 +105,7 @@ final class GroupCommit implements AutoCloseable {
      * each other.
      */
     void commit(LogFlush log) {
-        if (journal == null || System.nanoTime() - quietSince < QUIET_NANOS || !requested.isEmpty() || !turn.tryLock()) {
+        if (journal == null || log.isSyncedDirectly() || System.nanoTime() - quietSince < QUIET_NANOS || !requested.isEmpty() || !turn.tryLock()) {
             request(log);
             return;
         }

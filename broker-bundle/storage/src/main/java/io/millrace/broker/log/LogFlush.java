@@ -43,13 +43,13 @@ final class LogFlush implements Journaled {
     /** Guarded by {@code appending}; the last one is appended to. */
     private final List<Segment> unflushed = new ArrayList<>();
     private final AtomicBoolean queued = new AtomicBoolean();
-    private final AtomicBoolean syncing = new AtomicBoolean();
     private final AtomicBoolean timed = new AtomicBoolean();
 
     /** Up to where the log's own files are on stable storage; the journal may have more. Written with {@code appending} held. */
     private volatile long synced;
     /** Guarded by {@code appending}. */
     private final JournaledEnd journaled = new JournaledEnd();
+    private final CommitPath path = new CommitPath();
 
     LogFlush(TopicPartition partition, Uuid topicId, LogPlace place, Segments segments, LogOffsets offsets, DurableOffset durable,
             Availability availability, LogLocks locks) {
@@ -155,10 +155,13 @@ final class LogFlush implements Journaled {
 
     /**
      * Guarded by {@code appending}: these batches were just appended, for one who will ask for them to be durable. If they cannot be put into the journal's
-     * round while they are at hand, {@link #commit(GroupCommit, Journal, List, Flushers)} reads them back.
+     * round while they are at hand, {@link #commit(GroupCommit, Journal, List, SegmentSyncer)} reads them back.
      */
     void stage(Segment active, long baseOffset, long endOffset, ByteBuffer batches) {
-        journaled.stage(this, place.dir().groupCommit(), active, active.bytes() - batches.remaining(), baseOffset, endOffset, batches);
+        path.appended(batches.remaining());
+        if (!path.isDirect()) {
+            journaled.stage(this, place.dir().groupCommit(), active, active.bytes() - batches.remaining(), baseOffset, endOffset, batches);
+        }
     }
 
     /** Soon, with whatever was appended by then. */
@@ -277,12 +280,9 @@ final class LogFlush implements Journaled {
         queued.set(false);
     }
 
-    boolean markSyncing() {
-        return syncing.compareAndSet(false, true);
-    }
-
-    void unmarkSyncing() {
-        syncing.set(false);
+    /** Whether its commits bypass the journal at present. */
+    boolean isSyncedDirectly() {
+        return path.isDirect();
     }
 
     /**
@@ -293,7 +293,7 @@ final class LogFlush implements Journaled {
      * @param inRound gets this if it waits for the journal
      * @return false if the round is full: nothing was done
      */
-    boolean commit(GroupCommit folder, Journal journal, List<Reached> inRound, Flushers flushers) {
+    boolean commit(GroupCommit folder, Journal journal, List<Reached> inRound, SegmentSyncer<LogFlush> flushers) {
         unmarkQueued();
         Reached newly;
         long from;
@@ -312,10 +312,11 @@ final class LogFlush implements Journaled {
             newly = new Reached(this, active, active.bytes(), offsets.end());
             from = journaled.offset();
             begin = journaled.position();
-            if (!journaled.isIn(active) || folder.isForOwnFile(newly.position - begin)) {
+            if (!journaled.isIn(active) || !journal.wants(newly.position - begin)) {
                 flushers.request(this);
                 return true;
             }
+            path.commitStarted(folder.directSyncBytes());
             if (begin == newly.position) {
                 // In this round, or written with one before.
                 inRound.add(newly);
@@ -396,6 +397,7 @@ final class LogFlush implements Journaled {
                 }
                 Segment active = segments.active();
                 whole = new Reached(this, active, active.bytes(), offsets.end());
+                path.commitStarted(place.dir().groupCommit().directSyncBytes());
                 dirty = List.copyOf(unflushed);
                 before = durable.get();
                 created = dirty.size() > 1 || !journaled.isIn(active) && synced <= active.baseOffset();
@@ -412,7 +414,7 @@ final class LogFlush implements Journaled {
                 }
                 DurableFile.syncFolder(place.folder().path());
             }
-            place.dir().groupCommit().segmentSynced(System.nanoTime() - began, whole.target - before);
+            place.dir().groupCommit().times().flushed(System.nanoTime() - began, whole.target - before);
             appending.lock();
             try {
                 unflushed.removeAll(dirty.subList(0, dirty.size() - 1));

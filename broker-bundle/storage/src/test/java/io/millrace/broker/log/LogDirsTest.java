@@ -167,7 +167,7 @@ class LogDirsTest {
     @Test
     void aLogThatIsMovedWhileItsRecordsAreOnTheWayToTheJournalIsMadeDurableInTheNewFolder() throws Exception {
         try (LogStore store = open(one, two); Journal slow = new Journal(Files.createDirectory(folder.resolve("slow")), Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
-                Flushers flushers = new Flushers(LogThreads.PLATFORM)) {
+                SegmentSyncer<LogFlush> flushers = new SegmentSyncer<>(LogThreads.PLATFORM, LogFlush::run)) {
             SegmentedLog log = (SegmentedLog) create(store, 0);
             append(log, "a");
             log.append(Batches.of("b"), Origin.CLIENT, 0, true);

@@ -137,7 +137,8 @@ class PowerLossSimulationTest {
 
     private void step() throws Exception {
         int number = random.nextInt(LOGS);
-        switch (random.nextInt(21)) {
+        switch (random.nextInt(22)) {
+            case 21 -> burst(0);
             case 20 -> cut(number);
             case 0 -> log(number).flush().run();
             case 1 -> log(number).checkpoint().write();
@@ -149,6 +150,17 @@ class PowerLossSimulationTest {
                 }
             }
             default -> append(number, random.nextInt(3) > 0);
+        }
+    }
+
+    /** Batches queue up, so the log is synced directly during the next steps. */
+    private void burst(int number) throws Exception {
+        SegmentedLog log = log(number);
+        while (!log.flush().isSyncedDirectly()) {
+            for (int i = 0; i < 3; i++) {
+                log.append(LogFixture.plain(Compression.NONE, (written++ + " ").repeat(2000)), Origin.CLIENT, epochs[number], true);
+            }
+            log.awaitDurable(log.endOffset());
         }
     }
 

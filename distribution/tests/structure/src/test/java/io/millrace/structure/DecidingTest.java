@@ -37,6 +37,7 @@ class DecidingTest {
         "io.millrace.broker.transaction.TransactionShard",
         "io.millrace.broker.local.PortableMetadata",
         "io.millrace.broker.local.TaskAssignment",
+        "io.millrace.broker.log.CommitPath",
         "io.millrace.broker.log.ProducerStates",
         "io.millrace.broker.log.clean.Cleaning",
         "io.millrace.broker.log.clean.CompactionPolicy",

@@ -61,7 +61,6 @@ public final class Journal implements AutoCloseable {
     private JournalRound spare;
     /** Makes files and frees them. */
     private final ExecutorService keeper;
-    private final LargeBatches largeBatches = new LargeBatches();
     private JournalFile current;
     private volatile JournalFile next;
     /** Whether the keeper sees to the next file. */
@@ -98,23 +97,14 @@ public final class Journal implements AutoCloseable {
         this.keeper = keeper;
     }
 
-    /**
-     * Whether that many new bytes of a log are for the journal. More cost less per byte in the log's own file, and the disk writes them once.
-     *
-     * @param waiting logs that wait to be synced in their own files
-     */
-    public boolean wants(long bytes, int waiting) {
-        return bytes <= roundBytes / 2 && largeBatches.isForJournal(bytes, waiting);
+    /** Whether that many new bytes of a log are for the journal. More cost less per byte in the log's own file, and the disk writes them once. */
+    public boolean wants(long bytes) {
+        return bytes <= roundBytes / 2;
     }
 
-    /** What it did not want is synced in the log's own file. By the thread that writes. */
-    public void leaves(long bytes) {
-        largeBatches.bypassed(bytes);
-    }
-
-    /** Records how long an fsync of a log's own segment took. Thread-safe. */
-    public void segmentSynced(long nanos) {
-        largeBatches.segmentSynced(nanos);
+    /** Returns the size of its largest write. */
+    public int roundBytes() {
+        return roundBytes;
     }
 
     /** Whether a round can be written now. If not, that may change soon. @param logs that wait for it */
@@ -285,9 +275,7 @@ public final class Journal implements AutoCloseable {
             return;
         }
         try {
-            long began = System.nanoTime();
             current.write(whole);
-            largeBatches.roundWritten(whole.bytes(), System.nanoTime() - began);
         } catch (IOException | RuntimeException | Error e) {
             // Whatever it was: logs go by what they have put into the round.
             broken = true;

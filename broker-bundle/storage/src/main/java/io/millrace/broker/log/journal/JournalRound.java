@@ -49,11 +49,6 @@ final class JournalRound {
         return stretches == 0;
     }
 
-    /** That it would write now, without the filling. */
-    int bytes() {
-        return buffer.position();
-    }
-
     int capacity() {
         return buffer.capacity();
     }
