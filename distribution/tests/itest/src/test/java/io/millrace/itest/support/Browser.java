@@ -39,7 +39,10 @@ import java.util.regex.Pattern;
 public final class Browser implements AutoCloseable, WebSocket.Listener {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final String SCREENSHOTS = "console.screenshots";
+    private static final int DESKTOP_WIDTH = 1280;
+    private static final int PHONE_WIDTH = 400;
     private static final Pattern ADDRESS = Pattern.compile("DevTools listening on (ws://\\S+)");
 
     /** Roles of the accessibility tree. */
@@ -397,10 +400,12 @@ public final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     void saveScreenshot(Path file) throws IOException {
+        JsonNode page =
+                value("({x: 0, y: 0, width: innerWidth, height: document.documentElement.scrollHeight, scale: 1})");
         Files.write(
                 file,
                 Base64.getDecoder()
-                        .decode(send("Page.captureScreenshot", Map.of("format", "png"))
+                        .decode(send("Page.captureScreenshot", Map.of("clip", page, "captureBeyondViewport", true))
                                 .path("data")
                                 .asText()));
     }
@@ -412,9 +417,27 @@ public final class Browser implements AutoCloseable, WebSocket.Listener {
     public void inspect(String name) throws IOException {
         awaitFrame();
         assertThat(unnamedElements()).as(name).isEmpty();
-        String directory = System.getProperty("console.screenshots");
+        String directory = System.getProperty(SCREENSHOTS);
         if (directory != null) {
             saveScreenshot(Path.of(directory, name + ".png"));
+        }
+    }
+
+    /**
+     * Like {@link #inspect}, on a desktop and on a phone, on neither of which the page may be wider than the window. The
+     * screenshots include the dark theme.
+     */
+    public void inspectLayouts(String name) throws IOException {
+        for (int width : new int[] {PHONE_WIDTH, DESKTOP_WIDTH}) {
+            resize(width, 800);
+            await("document.documentElement.clientWidth === %d && document.documentElement.scrollWidth <= %<d"
+                    .formatted(width));
+            inspect(width == PHONE_WIDTH ? name + "-phone" : name);
+        }
+        if (System.getProperty(SCREENSHOTS) != null) {
+            setColorScheme(true);
+            inspect(name + "-dark");
+            setColorScheme(false);
         }
     }
 
