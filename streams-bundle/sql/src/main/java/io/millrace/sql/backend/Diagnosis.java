@@ -200,12 +200,13 @@ record Diagnosis(CatalogEntry entry, String database) {
         boolean isReplaceable = entry.kind() == ObjectKind.MATERIALIZED_VIEW
                 && entry.dataflow().isTransactional()
                 && !entry.dataflow().output().appendOnly();
+        String restore = obstacle.contains(" was renamed") ? "" : "restore the column, and it continues; or ";
         String replace = "adapt its query with CREATE OR REPLACE " + subject()
                 + ", with casts that keep the types of its columns; or ";
         return new Problem(
                 true,
                 problem.cause(),
-                (isReplaceable ? replace : "") + "run DROP " + subject()
+                restore + (isReplaceable ? replace : "") + "run DROP " + subject()
                         + " CASCADE, drop the tables of those sinks, and create all again");
     }
 
@@ -229,7 +230,7 @@ record Diagnosis(CatalogEntry entry, String database) {
                         : "create the view again with a query that accepts them, because its input is append-only";
         return Optional.of(new Problem(
                 false,
-                "it lacks " + rows.badRows() + " bad rows (" + last + ")",
+                "it lacks " + rows.badRows() + (rows.badRows() == 1 ? " bad row (" : " bad rows (") + last + ")",
                 "list them with SELECT * FROM information_schema.bad_rows, and " + fix));
     }
 

@@ -178,7 +178,9 @@ final class HealthMonitor implements AutoCloseable {
                     return last == null
                             ? view.describe("STARTING", Progress.UNKNOWN, Optional.empty(), Instant.now())
                             : view.describe(
-                                    last.status.isRunning() && last.status.isStuck() ? "STALLED" : last.status.state(),
+                                    last.status.isRunning() && last.status.isStuck()
+                                            ? "STALLED"
+                                            : last.status.state().replace("ELSEWHERE", "UNASSIGNED"),
                                     last.progress,
                                     last.status.ownProblem(),
                                     last.time);

@@ -199,8 +199,8 @@ class SqlHealthIT {
         sql.run("CREATE TABLE sales (units int)");
         sql.run("INSERT INTO sales VALUES (0), (1)");
         sql.run("CREATE MATERIALIZED VIEW prices AS SELECT 6 / units FROM sales");
-        assertThat(sql.notices("SELECT * FROM prices a, prices b")).containsOnlyOnce("lacks 1 bad rows");
-        await(this::findings, "materialized view prices: it lacks 1 bad rows");
+        assertThat(sql.notices("SELECT * FROM prices a, prices b")).containsOnlyOnce("lacks 1 bad row");
+        await(this::findings, "materialized view prices: it lacks 1 bad row");
         assertThat(node.meter("millrace_sql_bad_rows{kind=\"materialized view\",name=\"prices\"}"))
                 .isOne();
 

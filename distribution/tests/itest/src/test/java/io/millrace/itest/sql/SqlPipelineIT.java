@@ -101,7 +101,7 @@ class SqlPipelineIT {
 
         awaitProblem("checked", true, "rejects a row: violates check constraint \"short\"", "change the table");
         awaitProblem("granted", true, "permission denied for table granted", "grant that privilege");
-        awaitProblem("numbers", false, "1 bad rows (invalid text representation)", "correct or delete them");
+        awaitProblem("numbers", false, "1 bad row (invalid text representation)", "correct or delete them");
         awaitProblem("resting", true, "it is paused", "ALTER MATERIALIZED VIEW resting RESUME");
         awaitProblem("logged", true, "its table was dropped", "run DROP SINK logged, and create the sink again");
         awaitProblem("revenue", true, "column amount of shop.orders is now text", "CREATE OR REPLACE");
