@@ -20,10 +20,11 @@ class PipelineStatusTest {
               {"kind": "job", "name": "sql-other-2a", "state": "DEGRADED", "detail": "its disk is slow"}],
              "pipeline": {"incomplete": ["node 2 did not respond"], "objects": [
               {"kind": "connector", "name": "sql-shop-1f", "part_of": {"kind": "source", "name": "shop"}},
-              {"kind": "job", "name": "sql-other-2a", "part_of": {"kind": "view", "name": "other"}},
               {"kind": "source", "name": "shop", "state": "FAILED", "freshness_seconds": 41.2, "first_stuck": true,
+               "parts": [{"kind": "connector", "name": "sql-shop-1f"}],
                "problem": {"stuck": true, "cause": "no connection", "fix": "start it"}},
-              {"kind": "view", "name": "other", "state": "RUNNING", "freshness_seconds": 0, "lag": 1200, "rate": 0.5},
+              {"kind": "view", "name": "other", "state": "RUNNING", "freshness_seconds": 0, "lag": 1200, "rate": 0.5,
+               "parts": [{"kind": "job", "name": "sql-other-2a"}]},
               {"kind": "view", "name": "revenue", "state": "WAITING", "freshness_seconds": 41.2, "lag": 0, "rate": 0,
                "freshness_at_least": true, "waiting_for": {"kind": "source", "name": "shop"}}]}}
             """);

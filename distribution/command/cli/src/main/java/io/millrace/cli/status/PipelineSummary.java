@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,12 +27,14 @@ public final class PipelineSummary {
     /** By kind and name, inputs first. */
     private final Map<String, Map<?, ?>> objects = new LinkedHashMap<>();
 
+    private final Map<String, Map<?, ?>> ownerOfPart = new HashMap<>();
     private final List<?> incomplete;
 
     /** @param response null if the node has no such route */
     public PipelineSummary(Object response) {
         Map<?, ?> fields = response instanceof Map<?, ?> map ? map : Map.of();
         objects(fields.get("objects")).forEach(object -> objects.put(label(object), object));
+        owners().forEach(owner -> objects(owner.get("parts")).forEach(part -> ownerOfPart.put(label(part), owner)));
         incomplete = fields.get("incomplete") instanceof List<?> reasons ? reasons : List.of();
     }
 
@@ -58,11 +61,8 @@ public final class PipelineSummary {
     Optional<Map<?, ?>> restate(Map<?, ?> finding) {
         String kind = text(finding, "kind");
         String name = kind.equals("task") ? text(finding, "name").replaceFirst("-\\d+$", "") : text(finding, "name");
-        Map<?, ?> object = objects.get(KINDS.getOrDefault(kind, kind) + " " + name);
-        if (object == null) {
-            return Optional.of(finding);
-        }
-        Map<?, ?> owner = object.get("part_of") instanceof Map<?, ?> ref ? objects.get(label(ref)) : null;
+        String subject = KINDS.getOrDefault(kind, kind) + " " + name;
+        Map<?, ?> owner = ownerOfPart.get(subject);
         if (owner != null) {
             return owner.get("problem") != null || owner.get("waiting_for") != null
                     ? Optional.empty()
@@ -72,6 +72,7 @@ public final class PipelineSummary {
                             "state", text(finding, "state"),
                             "detail", text(finding, "detail")));
         }
+        Map<?, ?> object = objects.getOrDefault(subject, Map.of());
         boolean isRepeated = Set.of("source", "view", "sink").contains(text(object, "kind"))
                 && (object.get("problem") instanceof Map<?, ?> problem
                         ? text(finding, "detail").contains(text(problem, "cause"))
