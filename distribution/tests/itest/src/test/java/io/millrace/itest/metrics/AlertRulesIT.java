@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus' own tool evaluates the alert rules, and parses the dashboard's queries and the manual's example. */
 @Tag(Suite.COMPAT)
+@Tag(Suite.E2E)
 class AlertRulesIT {
 
     static final Path DOCS = Path.of("../../../docs").toAbsolutePath().normalize();

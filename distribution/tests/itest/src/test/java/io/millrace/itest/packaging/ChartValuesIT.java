@@ -34,6 +34,7 @@ class ChartValuesIT {
     }
 
     @ParameterizedTest
+    @Tag(Suite.E2E)
     @CsvSource(delimiter = '|', textBlock = """
         NODE_PORT,security.enabled=false                             | set security.enabled=true
         NODE_PORT,settings.insecure\\.allow=true                     | insecure.allow could expose
@@ -57,12 +58,14 @@ class ChartValuesIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void anUnsecuredNodeKeepsSqlOnLoopback() throws Exception {
         HelmRelease release = HelmRelease.render(directory, "security.enabled=false");
         assertThat(release.objects().toString()).doesNotContain("sql");
     }
 
     @Test
+    @Tag(Suite.E2E)
     void scalingAddsAServiceAndRestartsNoPodButANewAddressDoes() throws Exception {
         JsonNode pod = HelmRelease.render(directory, NODE_PORT).statefulSet().path("template");
         HelmRelease larger = HelmRelease.render(directory, NODE_PORT + ",replicas=4");
@@ -74,6 +77,7 @@ class ChartValuesIT {
     }
 
     @Test
+    @Tag(Suite.E2E)
     void thePolicyAdmitsEachPeerToItsOwnPortsOnly() throws Exception {
         HelmRelease release = HelmRelease.render(
                 directory,
