@@ -37,19 +37,30 @@ public final class SecuredNode implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
+    private final Path data;
     private final int kafkaPort = Millrace.freePort();
     private final int httpPort = Millrace.freePort();
     private final Properties administrator = new Properties();
     private HttpClient http;
 
-    private SecuredNode(Path directory) {
+    private SecuredNode(Path directory, String data) {
         this.directory = directory;
+        this.data = directory.resolve(data);
     }
 
     /** @param directory the parent of {@code etc} and {@code data}, which are created if necessary */
     public static SecuredNode start(Path directory, Map<String, String> environment, String... options)
             throws Exception {
-        SecuredNode node = new SecuredNode(directory);
+        return start(new SecuredNode(directory, "data"), environment, options);
+    }
+
+    /** Starts another node of this cluster, which shares the settings and the certificate. */
+    public SecuredNode join(String name) throws Exception {
+        return start(new SecuredNode(directory, name), Map.of(), "--join", kafkaAddress());
+    }
+
+    private static SecuredNode start(SecuredNode node, Map<String, String> environment, String... options)
+            throws Exception {
         try {
             node.launch(environment, options);
             return node;
@@ -65,7 +76,7 @@ public final class SecuredNode implements AutoCloseable {
                 "--secure",
                 "--background",
                 "--data",
-                file("data").toString(),
+                data.toString(),
                 "--etc",
                 file("etc").toString(),
                 "--listen",
@@ -173,7 +184,7 @@ public final class SecuredNode implements AutoCloseable {
         while (!condition.call()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("timed out waiting for " + description + ":\n"
-                        + Files.readString(file("data/logs/millrace.log")));
+                        + Files.readString(data.resolve("logs/millrace.log")));
             }
             Pause.aMoment();
         }
@@ -185,7 +196,7 @@ public final class SecuredNode implements AutoCloseable {
             http.shutdownNow();
         }
         try {
-            Millrace.command(TIMEOUT, "stop", "--data", file("data").toString());
+            Millrace.command(TIMEOUT, "stop", "--data", data.toString());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
