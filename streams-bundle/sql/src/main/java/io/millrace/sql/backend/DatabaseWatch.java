@@ -205,9 +205,11 @@ final class DatabaseWatch implements AutoCloseable {
             return Optional.of(new Problem(
                     true,
                     lost,
-                    "empty the table if it exists, run DROP SINK " + sink.name() + ", and create the sink again"));
+                    "empty the table if it exists, run DROP " + diagnosis(sink).subject()
+                            + ", and create the sink again"));
         } else if (rest.connectorStatus(sink.workerName()).state().matches("PAUSED|STOPPED")) {
-            return Optional.of(new Problem(true, lost, "run ALTER SINK " + sink.name() + " RESUME to refill it"));
+            return Optional.of(
+                    new Problem(true, lost, "run ALTER " + diagnosis(sink).subject() + " RESUME to refill it"));
         }
         try {
             // A failure after the connector was stopped would end the attempts.

@@ -5,6 +5,8 @@ import io.millrace.sql.ast.ObjectKind;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.platform.LocalRest;
+import io.millrace.sql.type.Identifiers;
+import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
 import java.util.Locale;
 import java.util.Optional;
@@ -103,12 +105,12 @@ record Diagnosis(CatalogEntry entry, String database) {
 
     private Problem ofConnectorError(String error) {
         return find(REJECTED_ROW, error)
-                .map(
-                        reason -> new Problem(
-                                true,
-                                database + " rejects a row: " + reason,
-                                "change the table so that it accepts the row" + RETRIES
-                                        + "; or correct the row in its input, drop the sink and its table, and create the sink again"))
+                .map(reason -> new Problem(
+                        true,
+                        database + " rejects a row: " + reason,
+                        "change the table so that it accepts the row, or correct the row, which " + show()
+                                + " names. If the sink is still stuck after a minute, drop it and its table,"
+                                + " and create it again"))
                 .or(() -> find(LOST_CHANGES, error)
                         .map(loss -> new Problem(
                                 true,
@@ -238,8 +240,11 @@ record Diagnosis(CatalogEntry entry, String database) {
         return pattern.matcher(error).results().findFirst().map(MatchResult::group);
     }
 
-    private String subject() {
-        return entry.kind().keywords() + " " + entry.name();
+    /** Returns the kind and the name as a statement spells them. */
+    String subject() {
+        RelationName name = entry.name();
+        String schema = name.schema().equals(RelationName.DEFAULT_SCHEMA) ? "" : Identifiers.quote(name.schema()) + ".";
+        return entry.kind().keywords() + " " + schema + Identifiers.printable(Identifiers.quote(name.name()));
     }
 
     private String alter(String action) {
@@ -255,6 +260,7 @@ record Diagnosis(CatalogEntry entry, String database) {
     }
 
     private String firstTable() {
-        return entry.members().getFirst().relation().name().name();
+        return Identifiers.printable(
+                Identifiers.quote(entry.members().getFirst().relation().name().name()));
     }
 }
