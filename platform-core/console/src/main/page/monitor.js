@@ -16,7 +16,7 @@ const trouble = ({problem, state}) => isPaused(state) ? state.toLowerCase() : pr
 
 /** @returns {{label: string, tone: 'good'|'bad'|'warn'|'calm'}} one word for the object's condition */
 export function condition({problem, waiting_for: waitingFor, state}) {
-  const label = waitingFor && !isPaused(state) ? 'waiting' : problem ? trouble({problem, state}) : stateLabel(state);
+  const label = waitingFor && !problem?.stuck ? 'waiting' : problem ? trouble({problem, state}) : stateLabel(state);
   return {label, tone: /stuck|fail/.test(label) ? 'bad' : /waiting|degraded|paused|stopped/.test(label) ? 'warn' : /running|streaming|mirroring|stable/.test(label) ? 'good' : 'calm'};
 }
 

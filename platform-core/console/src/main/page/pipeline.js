@@ -6,7 +6,7 @@ import {redraw} from './draw.js';
 import {get, unlessForbidden} from './platform.js';
 
 const PAGES = {copy: 'copies', mirror: 'mirrors', queue: 'queues', connector: 'connectors', job: 'jobs', topic: 'topics', group: 'groups'};
-const PLATFORM_TOPIC = /^(__|_sql_|_schemas(-highest-id)?$|_dek_registry_keys$)/;
+const PLATFORM_TOPIC = /^(__|_sql_|_schemas(-highest-id)?$|_dek_registry_keys$|sql-.+-[\da-f]{8}-.*changelog$)/;
 
 /** @typedef {{kind: string, name: string}} Ref */
 

@@ -38,7 +38,7 @@ class PipelineStatusTest {
                         "")
                 .containsSequence(
                         "KIND    NAME     STATE    BEHIND  LAG    RECORDS/S",
-                        "source  shop     FAILED   41 s    -      -          <- first stuck step",
+                        "source  shop     STUCK    41 s    -      -          <- first stuck step",
                         "view    other    RUNNING  0 s     1,200  0.5",
                         "view    revenue  WAITING  >=41 s  0      0          waits for source shop")
                 .noneMatch(line -> line.contains("sql-"));

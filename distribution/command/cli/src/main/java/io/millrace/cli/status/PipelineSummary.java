@@ -49,8 +49,7 @@ public final class PipelineSummary {
                 .sorted(Comparator.comparing(object -> !isSet(object, "first_stuck")))
                 .forEach(object -> {
                     Map<?, ?> problem = (Map<?, ?>) object.get("problem");
-                    lines.add("  " + (isSet(problem, "stuck") ? "STUCK " : "DEGRADED ") + label(object) + ": "
-                            + text(problem, "cause"));
+                    lines.add("  " + severity(problem) + " " + label(object) + ": " + text(problem, "cause"));
                     lines.add("    fix: " + text(problem, "fix"));
                 });
         incomplete.forEach(reason -> lines.add("  the list of objects may be incomplete: " + reason));
@@ -134,7 +133,7 @@ public final class PipelineSummary {
         return new String[] {
             text(object, "kind"),
             text(object, "name"),
-            text(object, "state"),
+            state(object),
             object.get("freshness_seconds") instanceof Number seconds
                     ? (isSet(object, "freshness_at_least") ? ">=" : "")
                             + StatusSummary.formatDuration(Duration.ofSeconds(Math.round(seconds.doubleValue())))
@@ -145,6 +144,21 @@ public final class PipelineSummary {
         };
     }
 
+    /** Uses the word of the problem above the table, whatever the state of the object's parts is. */
+    private static String state(Map<?, ?> object) {
+        String state = text(object, "state");
+        if (state.equals("PAUSED") || state.equals("STOPPED") || object.get("part_of") != null) {
+            return state;
+        }
+        return object.get("problem") instanceof Map<?, ?> problem
+                ? severity(problem)
+                : object.get("waiting_for") == null ? state : "WAITING";
+    }
+
+    private static String severity(Map<?, ?> problem) {
+        return isSet(problem, "stuck") ? "STUCK" : "DEGRADED";
+    }
+
     private static String remark(Map<?, ?> object) {
         if (object.get("part_of") instanceof Map<?, ?> owner) {
             return "part of " + label(owner);
@@ -152,7 +166,7 @@ public final class PipelineSummary {
         if (object.get("waiting_for") instanceof Map<?, ?> input) {
             return "waits for " + label(input);
         }
-        return isSet(object, "first_stuck") ? "<- first stuck step" : object.get("problem") == null ? "" : "see above";
+        return isSet(object, "first_stuck") ? "<- first stuck step" : "";
     }
 
     private static String figure(Object value) {
