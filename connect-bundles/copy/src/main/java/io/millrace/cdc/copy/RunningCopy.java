@@ -38,6 +38,8 @@ final class RunningCopy implements HealthCheck {
     private final CountDownLatch logRemoved = new CountDownLatch(1);
     private volatile Migration migration;
     private volatile Map<String, Object> operation;
+    /** The result of the last comparison since the copy started on this node. */
+    private volatile boolean differs;
     // Guarded by RUNNING.
     private int tasks;
     private ServiceRegistration<HealthCheck> registration;
@@ -137,7 +139,9 @@ final class RunningCopy implements HealthCheck {
         operationThread = Thread.ofPlatform().name("copy-" + type).daemon().start(() -> {
             Map<String, Object> ended = new LinkedHashMap<>(started);
             try {
-                ended.put("result", run(current, request, handle));
+                Map<String, Object> result = run(current, request, handle);
+                differs = Boolean.FALSE.equals(result.get("equal"));
+                ended.put("result", result);
                 ended.put("state", "done");
             } catch (SQLException | InterruptedException | RuntimeException | Error e) {
                 ended.putAll(Map.of(
@@ -248,6 +252,10 @@ final class RunningCopy implements HealthCheck {
         if (current != null && current.status().incompleteTables() > 0) {
             problems.add(current.status().incompleteTables()
                     + " table(s) failed or have rejected rows; see millrace copy status " + name);
+        }
+        if (differs) {
+            problems.add("its last verification found differences; run 'millrace copy verify " + name
+                    + " --repair', or correct the target and verify again");
         }
         return problems.stream()
                 .map(problem -> new Finding("copy", name, State.DEGRADED, problem))
