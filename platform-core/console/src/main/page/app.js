@@ -95,7 +95,7 @@ function draw() {
       ${Object.entries(SECTIONS).map(([heading, pages]) => html`${heading ? html`<small>${heading}</small>` : nothing}
         ${Object.entries(pages).map(([id, name]) => html`<a href="#/${id}" aria-current=${id === main ? 'page' : nothing}>${name}</a>`)}`)}
       ${userMenu()}<button class="small light" @click=${toggleTheme} title="Toggle dark mode" aria-label="Toggle dark mode">◐</button></nav>
-    ${unreachableSince === null ? nothing : html`<p class="away" role="alert">The node has been unreachable since ${unreachableSince.toLocaleTimeString()}. The data shown may be out of date. The page reconnects automatically.</p>`}
+    ${unreachableSince === null ? nothing : html`<p class="away" role="alert">The node has been unreachable since ${unreachableSince.toLocaleTimeString()}. If it has stopped, run <code>millrace start</code> on its machine. The page shows the last known state, and reconnects automatically.</p>`}
     <main id="main">${keyed(view, view.draw())}</main>${toast()}${dialog(ref)}`, document.body);
 }
 

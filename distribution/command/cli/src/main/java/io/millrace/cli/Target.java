@@ -99,6 +99,6 @@ final class Target {
         }
         return "no Millrace node is running in the data directory " + folder + (running.isEmpty()
                 ? "; start one with 'millrace start', or specify its directory with --data or " + VARIABLE
-                : "; select one of your running nodes with --data: " + String.join(", ", running.stream().map(Path::toString).toList()));
+                : "; start it with 'millrace start', or select one of your running nodes with --data: " + String.join(", ", running.stream().map(Path::toString).toList()));
     }
 }
