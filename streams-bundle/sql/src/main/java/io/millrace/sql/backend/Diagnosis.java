@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 record Diagnosis(CatalogEntry entry, String database) {
 
     private static final String RETRIES = ", and it continues within a minute";
+    private static final String FOREIGN_RECORD =
+            ". If a client wrote to a database source's topic, run ALTER SOURCE ..."
+                    + " REFRESH TABLE, and CREATE OR REPLACE the view with the same query";
     private static final Pattern UNREACHABLE = Pattern.compile("(?i)connection refused|unknown host"
             + "|connect timed out|read timed out|no route to host|network is unreachable|connection reset"
             + "|the database system is (starting up|shutting down|in recovery mode)|the connection attempt failed"
@@ -84,18 +87,19 @@ record Diagnosis(CatalogEntry entry, String database) {
                         "correct that in the database"));
     }
 
-    /** @param wasUnassigned at the last check. Every change of its settings leaves it so for a moment */
-    Optional<Problem> ofConnector(LocalRest.Status connector, boolean wasUnassigned) {
+    /** @param persists whether the last check found the same state. A change of its settings or a refill stops it for a moment */
+    Optional<Problem> ofConnector(LocalRest.Status connector, boolean persists) {
         return switch (connector.state()) {
             case "MISSING" -> Optional.of(new Problem(true, "its connector was deleted", recreate()));
             case "PAUSED", "STOPPED" ->
-                Optional.of(new Problem(true, "its connector was stopped", "run " + alter("RESUME")));
+                Optional.of(new Problem(true, "its connector was stopped", "run " + alter("RESUME")))
+                        .filter(_ -> persists || connector.state().equals("PAUSED"));
             case "UNASSIGNED" ->
                 Optional.of(new Problem(
                                 true,
                                 "no node runs its connector",
                                 "start the nodes that are down, or wait for another to take it over"))
-                        .filter(_ -> wasUnassigned);
+                        .filter(_ -> persists);
             default ->
                 connector.detail().isEmpty() && !connector.state().equals("FAILED")
                         ? Optional.empty()
@@ -226,7 +230,7 @@ record Diagnosis(CatalogEntry entry, String database) {
                         .findFirst()
                         .orElse("an expression fails");
         String fix = entry.dataflow().reads().anyMatch(read -> !read.format().isAppendOnly())
-                ? "correct or delete them in its input"
+                ? "correct or delete them in its input" + (isUnreadable ? FOREIGN_RECORD : "")
                 : isUnreadable
                         ? "correct their producer. The count stays until you create the view again after the topic has deleted them"
                         : "create the view again with a query that accepts them, because its input is append-only";

@@ -207,9 +207,9 @@ final class HealthMonitor implements AutoCloseable {
                 .orElse(own);
     }
 
-    boolean wasUnassigned(CatalogEntry entry) {
+    boolean hadState(CatalogEntry entry, String state) {
         ObjectStatus last = statuses.get(entry.id());
-        return last != null && last.state().equals("UNASSIGNED");
+        return last != null && last.state().equals(state);
     }
 
     void forgetAllExcept(Catalog catalog) {

@@ -75,7 +75,7 @@ record ObjectStatus(
                                 resources,
                                 entry,
                                 diagnosis.ofJob(jobState, jobError),
-                                diagnosis.ofConnector(connector, resources.health.wasUnassigned(entry)))
+                                diagnosis.ofConnector(connector, resources.health.hadState(entry, state)))
                         : Optional.empty(),
                 Optional.empty());
     }
