@@ -59,7 +59,7 @@ export class Topics extends View {
       <button class="main" @click=${create}>Create topic</button></header>
       ${this.statusMessage()}
       ${this.#topics === null || !this.#pipeline.isSettled ? nothing
-        : html`${shown.length ? this.#table(shown) : empty(parameter('find') ? noMatch('topic') : 'You have no topics yet.')}${hiddenHint(found.length - shown.length, 'topic')}`}`;
+        : html`${shown.length ? this.#table(shown) : empty(parameter('find') ? noMatch('topic') : found.length ? 'All topics belong to the platform or to an object, such as a view.' : 'You have no topics yet.')}${hiddenHint(found.length - shown.length, 'topic')}`}`;
   }
 
   #table(topics) {

@@ -146,7 +146,8 @@ public final class PipelineSummary {
 
     /** Uses the word of the problem above the table, whatever the state of the object's parts is. */
     private static String state(Map<?, ?> object) {
-        String state = text(object, "state");
+        // An empty group is one without members, which says nothing about a queue's records.
+        String state = text(object, "state").replace("EMPTY", "IDLE");
         if (state.equals("PAUSED") || state.equals("STOPPED") || object.get("part_of") != null) {
             return state;
         }
