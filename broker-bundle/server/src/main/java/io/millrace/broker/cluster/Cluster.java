@@ -286,9 +286,9 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
     @Override
     public void check(Hello hello) throws PeerRejectedException {
         if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(lineage.name())) {
-            throw new PeerRejectedException(
-                    "cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node "
-                            + hello.node() + " to cluster " + hello.clusterId() + "; see docs/operate/cluster-recovery.md");
+            throw new PeerRejectedException("cluster id mismatch: the contacted node belongs to cluster "
+                    + lineage.name() + ", and node " + hello.node() + " to cluster " + hello.clusterId()
+                    + "; see docs/operate/cluster-recovery.md");
         }
         Optional<String> excluded = exclusion.reason();
         if (excluded.isPresent()) {

@@ -71,7 +71,10 @@ final class Copy {
                 description = "Alter tables of a PostgreSQL source that have no usable key to REPLICA IDENTITY FULL.")
         private boolean setReplicaIdentity;
 
-        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Any setting of a copy; see docs/build/copy.md.")
+        @Option(
+                names = "--set",
+                paramLabel = "KEY=VALUE",
+                description = "Any setting of a copy; see docs/build/copy.md.")
         private Map<String, String> others = new LinkedHashMap<>();
 
         Map<String, String> toConfig(String source, String target) throws IOException {

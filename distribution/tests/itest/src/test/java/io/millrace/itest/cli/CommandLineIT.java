@@ -106,8 +106,8 @@ class CommandLineIT {
             repository.publish(
                     "org.apache.kafka", "connect-file", "4.3.1", Path.of("target", "plugins", "connect-file.jar"));
             Map<String, String> environment = Map.of("localhost:9092", millrace.bootstrap());
-            List<PageExample> examples =
-                    new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/reference/command-line.md"))));
+            List<PageExample> examples = new ArrayList<>(
+                    PageExample.of(Files.readString(PROJECT.resolve("docs/reference/command-line.md"))));
             examples.addAll(PageExample.of(EXTRA_EXAMPLES));
             run(examples, repository.environment(), environment);
             assertThat(commands())

@@ -67,9 +67,10 @@ class SecuredMachinesIT {
 
     @Test
     void aSecondMachineJoinsWithTheDirectoryCreatedForIt() throws Exception {
-        List<String> blocks = PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "operate/security.md"))).stream()
-                .map(PageBlock::text)
-                .toList();
+        List<String> blocks =
+                PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "operate/security.md"))).stream()
+                        .map(PageBlock::text)
+                        .toList();
         String[] joining = blocks.stream()
                 .filter(block -> block.startsWith("millrace secure --node a"))
                 .findFirst()
