@@ -41,7 +41,7 @@ export function register({subject, schemaType = 'AVRO', schema = '', references 
   });
 }
 
-/** @param {(isAll: boolean) => Promise<void>|void} onDone is told whether the whole subject was deleted */
+/** @param {(isAll: boolean) => Promise<void>|void} onDone receives whether the whole subject was deleted */
 export function remove(subject, version, onDone) {
   openDialog({
     title: `Delete from ${subject}?`, submitLabel: 'Delete', isDestructive: true,

@@ -24,7 +24,7 @@ final class CommitPath {
         return direct;
     }
 
-    /** Records an append that somebody will wait for. */
+    /** Records an append whose acknowledgement waits for a commit. */
     void appended(int bytes) {
         if (hasAppend) {
             queuedBytes = (int) Math.min(Integer.MAX_VALUE, (long) queuedBytes + bytes);
