@@ -89,6 +89,7 @@ public final class Offsets {
             Map<TopicPartition, Long> none = new HashMap<>();
             sinkOffsets(name).keySet().forEach(partition -> none.put(partition, null));
             ask(name, none, null);
+            AbandonedMembers.remove(herder.node().admin(), group(name));
             try {
                 get(herder.node().admin().deleteConsumerGroups(List.of(group(name))).all());
             } catch (GroupIdNotFoundException e) {
@@ -129,6 +130,7 @@ public final class Offsets {
             numbers.put(parsed.getKey(), parsed.getValue());
         });
         ask(name, numbers, null);
+        AbandonedMembers.remove(herder.node().admin(), group(name));
         Map<TopicPartition, OffsetAndMetadata> set = new HashMap<>();
         numbers.forEach((partition, offset) -> {
             if (offset != null) {

@@ -45,11 +45,15 @@ public record LocalRest(Node node) {
     /** Makes a connector start from the beginning, with these changes of its settings. Can be repeated. */
     public void rewindConnector(String name, Supplier<Map<String, String>> whileStopped) {
         stopConnector(name);
-        if (!Node.eventually(() -> tryToResetOffsets(name))) {
-            call("DELETE", null, "connectors", name, "offsets");
+        try {
+            if (!Node.eventually(() -> tryToResetOffsets(name))) {
+                call("DELETE", null, "connectors", name, "offsets");
+            }
+            patchConnector(name, whileStopped.get());
+        } finally {
+            // A stopped connector counts as stopped by the user, and would get no second attempt.
+            resumeConnector(name);
         }
-        patchConnector(name, whileStopped.get());
-        resumeConnector(name);
     }
 
     public void stopConnector(String name) {

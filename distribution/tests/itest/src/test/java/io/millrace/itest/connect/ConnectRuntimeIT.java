@@ -140,6 +140,12 @@ class ConnectRuntimeIT {
         assertThat(diff.path("changes").findValuesAsText("change")).containsExactly("REMOVED", "ADDED", "ADDED", "REMOVED");
         millrace.send("PUT", "/connectors/out/stop", "");
         millrace.await("the stop", LIMIT, () -> get(millrace, "/connectors/out/status").contains("STOPPED"));
+        // What a task leaves in the group if it is stopped while it joins.
+        try (var joining = new KafkaConsumer<>(Map.<String, Object>of("bootstrap.servers", millrace.bootstrap(), "group.id", "connect-out",
+                "group.instance.id", "connect-out-1", "allow.auto.create.topics", false), new StringDeserializer(), new StringDeserializer())) {
+            joining.subscribe(List.of("no-partitions"));
+            millrace.await("the member", LIMIT, () -> joining.poll(Duration.ofMillis(100)).isEmpty() && joining.groupMetadata().generationId() > 0);
+        }
         millrace.send("PATCH", "/connectors/out/offsets", """
                 {"offsets": [{"partition": {"kafka_topic": "lines", "kafka_partition": 0}, "offset": {"kafka_offset": 1}}]}""");
         millrace.send("PUT", "/connectors/out/resume", "");
