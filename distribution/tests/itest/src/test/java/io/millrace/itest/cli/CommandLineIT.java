@@ -38,6 +38,12 @@ class CommandLineIT {
         ```
         $ millrace topic delete orders
         deleted orders
+        $ millrace mirror list
+        NAME  STATE...
+        $ millrace mirror cancel east 2>&1 || millrace mirror failback east 2>&1 || millrace mirror delete east 2>&1 || true
+        millrace: mirror east does not exist
+        millrace: mirror east does not exist
+        millrace: mirror east does not exist
         $ millrace connector types
         ...org.apache.kafka.connect.file.FileStreamSourceConnector  source...
         $ millrace connector create more connector.class=FileStreamSource file=notes.txt topic=more
@@ -81,7 +87,8 @@ class CommandLineIT {
     /** Commands that other tests cover. */
     private static final String TESTED_ELSEWHERE =
             "start|stop|status|backup|restore|job run|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|plugin"
-                    + " (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
+                    + " (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin"
+                    + "|mirror( (create|cutover|failover|resync|status|update|verify))?";
 
     private static final Pattern COMPLETION_FUNCTION = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
 
