@@ -176,7 +176,7 @@ class ClusterHostFaultsIT {
     }
 
     private void cutPower(int host) throws Throwable {
-        disks.get(host).cutPower();
         nodes.get(host).kill();
+        disks.get(host).cutPower();
     }
 }

@@ -65,8 +65,8 @@ class QueueFaultsIT {
             try (QueueWorkload workload = new QueueWorkload(node.bootstrap(), 2, 1, 4, Seed.get())) {
                 for (int loss = 0; loss < FAULTS; loss++) {
                     awaitProgress(workload, node);
-                    disk.cutPower();
                     node.kill();
+                    disk.cutPower();
                     disk.restorePower();
                     node = Millrace.startOn(port, data, directory, QueueWorkload.OPTIONS);
                 }

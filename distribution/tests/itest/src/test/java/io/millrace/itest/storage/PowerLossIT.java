@@ -57,8 +57,8 @@ class PowerLossIT {
                     LockSupport.parkNanos(random.nextLong(Duration.ofMillis(700).toNanos()));
                     workload.createTopic();
                     Map<TopicPartition, Long> confirmed = workload.confirmedOffsets();
-                    disk.cutPower();
                     broker.kill();
+                    disk.cutPower();
                     disk.restorePower();
                     broker = Millrace.startOn(port, data, folder);
                     fromJournal += broker.output().lines().filter(line -> line.contains("restored offsets")).count();
@@ -92,8 +92,8 @@ class PowerLossIT {
                     while (acknowledged.get() < 100_000) {
                         Thread.onSpinWait();
                     }
-                    disk.cutPower();
                     broker.kill();
+                    disk.cutPower();
                     sender.interrupt();
                     sender.join();
                     producer.close(Duration.ZERO);

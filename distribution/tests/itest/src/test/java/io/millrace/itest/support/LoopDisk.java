@@ -109,6 +109,7 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
+    /** Kill the node first: an fsync that overlaps ext4's shutdown can succeed although its data is lost. */
     public void cutPower() throws Throwable {
         Linker linker = Linker.nativeLinker();
         MethodHandle open = linker.downcallHandle(linker.defaultLookup().findOrThrow("open"),
