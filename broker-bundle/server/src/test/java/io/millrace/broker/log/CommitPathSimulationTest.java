@@ -222,8 +222,8 @@ class CommitPathSimulationTest {
         commitBursts(busy, CommitPath.AVERAGED_COMMITS, 4);
         long switched = busy.log.endOffset();
         commitBursts(busy, 20, 4);
-        commitBursts(quiet, 20, 1);
         assertThat(journaledEnd(busy)).isBetween(1L, switched);
+        commitBursts(quiet, 20, 1);
         assertThat(journaledEnd(quiet)).isEqualTo(quiet.log.endOffset());
 
         commitBursts(busy, 2 * CommitPath.AVERAGED_COMMITS, 1);

@@ -36,6 +36,7 @@ final class GroupCommit implements AutoCloseable {
     private final LinkedBlockingQueue<LogFlush> requested = new LinkedBlockingQueue<>();
     private final LogThreads threads;
     private final SegmentSyncer<LogFlush> flushers;
+    private final SegmentWriteback writeback;
     private final FlushTimes times;
     /** Null if there is none: then each log's own file is synced. */
     private final Journal journal;
@@ -54,6 +55,7 @@ final class GroupCommit implements AutoCloseable {
     GroupCommit(FlushTimes times, Journal journal, LogThreads threads, Consumer<Exception> onFailure) {
         this.threads = threads;
         this.flushers = new SegmentSyncer<>(threads, LogFlush::run);
+        this.writeback = new SegmentWriteback(threads);
         this.later = threads.scheduler("flush-timer");
         this.times = times;
         this.journal = journal;
@@ -241,6 +243,7 @@ final class GroupCommit implements AutoCloseable {
             journal.write();
             long nanos = System.nanoTime() - began;
             inRound.forEach(reached -> reached.committed(nanos));
+            writeback.committed(inRound);
         } catch (IOException e) {
             LOG.error("{}; syncing each partition's segment instead from now on", e.getMessage(), e);
             inRound.forEach(reached -> flushers.request(reached.log()));
@@ -265,6 +268,7 @@ final class GroupCommit implements AutoCloseable {
             turn.lock();
             try {
                 closed = true;
+                writeback.close();
                 journal.close();
             } finally {
                 turn.unlock();

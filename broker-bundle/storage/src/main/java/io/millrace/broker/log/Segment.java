@@ -30,6 +30,7 @@ final class Segment {
 
     private final long baseOffset;
     private final SegmentFile file;
+    private final WritebackPacer.Cursor writeback = new WritebackPacer.Cursor();
     private final SegmentIndex index;
     private final AbortedTransactions aborted;
     /** Null until something is appended, and from when it is sealed. */
@@ -288,6 +289,10 @@ final class Segment {
 
     PartitionFolder folder() {
         return file.folder();
+    }
+
+    WritebackPacer.Cursor writeback() {
+        return writeback;
     }
 
     Path logFile() {

@@ -192,7 +192,7 @@ public final class Journal implements AutoCloseable {
                         log.sync();
                     }
                 });
-                fileBytes = Math.min(wanted(full.logs().size()), affordable());
+                fileBytes = Math.min(wanted(JournalSize.rounds(full.logs().size(), full.recordBytes(), roundBytes)), affordable());
                 if (isToBeKept(full, follows)) {
                     LOG.warn("{} is kept until the next start, which may restore records of an offline log from it", full.path());
                     full.close();
@@ -225,12 +225,9 @@ public final class Journal implements AutoCloseable {
                 .anyMatch(other -> !other.equals(file.path()) && (beside == null || !other.equals(beside.path())));
     }
 
-    /**
-     * A round's size for each log that had something in the last file. Logs are synced when a file is full: with little in it each of these syncs is
-     * small, and the journal's own writes do not wait behind large ones; with many logs it must not be full all the time.
-     */
-    private long wanted(int logs) {
-        return Math.min(mostBytes, (long) Math.max(FIRST_ROUNDS, logs) * roundBytes);
+    /** @param rounds at least one for each log, see {@link JournalSize} */
+    private long wanted(int rounds) {
+        return Math.min(mostBytes, (long) Math.max(FIRST_ROUNDS, rounds) * roundBytes);
     }
 
     private long affordable() throws IOException {

@@ -33,6 +33,7 @@ final class JournalFile {
     private long generation;
     private long position;
     private long number;
+    private long recordBytes;
     private boolean cuts;
 
     private JournalFile(Path path, FileChannel channel, long bytes) {
@@ -57,6 +58,8 @@ final class JournalFile {
             ByteBuffer zero = ByteBuffer.allocateDirect((int) Math.min(FILL, bytes));
             for (long at = 0; at < bytes; ) {
                 at += zeros.write(zero.clear().limit((int) Math.min(FILL, bytes - at)), at);
+                // Commits would wait behind one large fsync.
+                zeros.force(false);
             }
             zeros.force(true);
         }
@@ -82,6 +85,7 @@ final class JournalFile {
         generation = newGeneration;
         position = 0;
         number = 0;
+        recordBytes = 0;
         cuts = false;
         logs.clear();
     }
@@ -98,6 +102,11 @@ final class JournalFile {
         return bytes;
     }
 
+    /** Returns what its rounds hold, without their padding. */
+    long recordBytes() {
+        return recordBytes;
+    }
+
     /** The round is on stable storage on return. */
     void write(JournalRound round) throws IOException {
         ByteBuffer whole = round.finish(generation, number);
@@ -111,6 +120,7 @@ final class JournalFile {
         }
         position = at;
         number++;
+        recordBytes += round.bytes();
         cuts |= round.hasCuts();
         logs.putAll(round.ends());
     }

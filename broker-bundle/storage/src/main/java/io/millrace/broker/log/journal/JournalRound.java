@@ -49,6 +49,10 @@ final class JournalRound {
         return stretches == 0;
     }
 
+    int bytes() {
+        return buffer.position();
+    }
+
     int capacity() {
         return buffer.capacity();
     }

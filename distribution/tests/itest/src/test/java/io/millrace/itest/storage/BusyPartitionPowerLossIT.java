@@ -26,25 +26,29 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cuts the power while large batches queue up for the disk, so that their segments are synced without the journal. */
+/**
+ * Cuts the power while batches queue up for the disk. Large ones are synced in their segments. Small ones go through
+ * the journal, while their segments are written back in chunks.
+ */
 @Tag(Suite.FAULTS)
 class BusyPartitionPowerLossIT {
 
     private static final int LOSSES = Integer.getInteger("millrace.crash.power.losses", 2);
-    private static final int RECORD_BYTES = 60_000;
 
     @TempDir
     private Path directory;
 
     private record Position(int partition, long offset) {}
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(ints = {60_000, 6_000})
     @Timeout(3_600)
-    void acknowledgedRecordsSurvive() throws Throwable {
+    void acknowledgedRecordsSurvive(int recordBytes) throws Throwable {
         Random random = new Random(Seed.get());
         try (LoopDisk disk = LoopDisk.create(directory, "power loss", (2L + LOSSES) << 30)) {
             int port = Millrace.freePort();
@@ -57,7 +61,7 @@ class BusyPartitionPowerLossIT {
                         NewTopic spec = new NewTopic(topic, 2, (short) 1).configs(Map.of("segment.bytes", "8000000"));
                         admin.createTopics(Set.of(spec)).all().get();
                     }
-                    Map<Position, Long> acknowledged = produceUntilPowerLoss(node, disk, topic, random);
+                    Map<Position, Long> acknowledged = produceUntilPowerLoss(node, disk, topic, recordBytes, random);
                     disk.restorePower();
                     node = Millrace.startOn(port, data, directory);
                     assertThat(read(node, topic)).containsAllEntriesOf(acknowledged);
@@ -68,20 +72,21 @@ class BusyPartitionPowerLossIT {
         }
     }
 
-    private static Map<Position, Long> produceUntilPowerLoss(Millrace node, LoopDisk disk, String topic, Random random)
-            throws Throwable {
+    private static Map<Position, Long> produceUntilPowerLoss(
+            Millrace node, LoopDisk disk, String topic, int recordBytes, Random random) throws Throwable {
         Map<Position, Long> acknowledged = new ConcurrentHashMap<>();
         KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
-                ClientSettings.of(node.bootstrap(), Map.of("acks", "all", "batch.size", "131072")),
+                ClientSettings.of(
+                        node.bootstrap(), Map.of("acks", "all", "batch.size", Integer.toString(recordBytes * 5 / 2))),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
-        Thread sender = Thread.ofPlatform().start(() -> sendUntilInterrupted(producer, topic, acknowledged));
+        Thread sender =
+                Thread.ofPlatform().start(() -> sendUntilInterrupted(producer, topic, recordBytes, acknowledged));
         try {
-            for (int records = random.nextInt(500, 1_500); acknowledged.size() < records; ) {
+            for (int records = random.nextInt(30_000_000, 90_000_000) / recordBytes; acknowledged.size() < records; ) {
                 assertThat(sender.isAlive()).isTrue();
                 Pause.aMoment();
             }
-            // In this order, because an fsync that overlaps ext4's shutdown can succeed although its data is lost.
             node.kill();
             disk.cutPower();
         } finally {
@@ -93,11 +98,11 @@ class BusyPartitionPowerLossIT {
     }
 
     private static void sendUntilInterrupted(
-            KafkaProducer<byte[], byte[]> producer, String topic, Map<Position, Long> acknowledged) {
+            KafkaProducer<byte[], byte[]> producer, String topic, int recordBytes, Map<Position, Long> acknowledged) {
         try {
             for (long next = 0; !Thread.currentThread().isInterrupted(); next++) {
                 long id = next;
-                byte[] value = ByteBuffer.allocate(RECORD_BYTES).putLong(id).array();
+                byte[] value = ByteBuffer.allocate(recordBytes).putLong(id).array();
                 var _ = producer.send(new ProducerRecord<>(topic, (int) (id % 2), null, value), (at, failure) -> {
                     if (failure == null) {
                         acknowledged.put(new Position(at.partition(), at.offset()), id);
