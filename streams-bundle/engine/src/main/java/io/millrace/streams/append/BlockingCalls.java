@@ -39,9 +39,10 @@ record BlockingCalls(Duration timeout) {
                     throw error;
                 }
                 backOff();
-            } catch (java.util.concurrent.TimeoutException e) {
+            } catch (java.util.concurrent.TimeoutException _) {
+                // Without a cause, like Kafka's: callers report a cause's message, and this one has none.
                 throw new TimeoutException(
-                        "Timeout expired after " + timeout.toMillis() + "ms while awaiting " + description, e);
+                        "Timeout expired after " + timeout.toMillis() + "ms while awaiting " + description);
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             }
