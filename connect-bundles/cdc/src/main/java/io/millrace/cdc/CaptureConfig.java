@@ -2,7 +2,6 @@ package io.millrace.cdc;
 
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnector;
-import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.SharedSource;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import io.debezium.jdbc.JdbcConfiguration;
@@ -206,7 +205,9 @@ final class CaptureConfig {
 
     /** With every setting that Debezium's own connections have, those of encryption above all. */
     static Sql connect(Map<String, String> debezium) throws SQLException {
-        JdbcConfiguration settings = new PostgresConnectorConfig(Configuration.from(debezium)).getJdbcConfig();
+        // What PostgresConnectorConfig.getJdbcConfig returns. Each instance of that class logs three lines, and checks connect every few seconds.
+        Configuration all = Configuration.from(debezium);
+        Configuration settings = all.subset("database.", true).merge(all.subset("driver.", true));
         Configuration limited = settings.edit().withDefault("connectTimeout", "5").withDefault("socketTimeout", "15").build();
         return new Sql(new PostgresConnection(JdbcConfiguration.adapt(limited), "Millrace").connection());
     }
