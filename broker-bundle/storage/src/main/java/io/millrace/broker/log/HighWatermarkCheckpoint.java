@@ -23,6 +23,7 @@ final class HighWatermarkCheckpoint {
     private final OffsetCheckpoint file;
     private final Collection<SegmentedLog> logs;
     private Map<TopicPartition, Long> stored = Map.of();
+    private boolean hasFailed;
 
     /** @param logs a live view of the logs in the directory */
     HighWatermarkCheckpoint(Path directory, Collection<SegmentedLog> logs) {
@@ -49,6 +50,11 @@ final class HighWatermarkCheckpoint {
         }
     }
 
+    /** Whether the last attempt to store the values has failed. */
+    synchronized boolean hasFailed() {
+        return hasFailed;
+    }
+
     /** Makes sure that no stored value is above the current one, as before a log is truncated. Needs no free space. */
     synchronized void lower() throws IOException {
         if (stored.isEmpty()) {
@@ -70,10 +76,12 @@ final class HighWatermarkCheckpoint {
 
     private void write() throws IOException {
         Map<TopicPartition, Long> current = current();
+        hasFailed = true;
         if (!current.equals(stored)) {
             file.write(current);
             stored = current;
         }
+        hasFailed = false;
     }
 
     private Map<TopicPartition, Long> current() {

@@ -19,8 +19,6 @@ final class LogCheckpoint {
 
     /** Log bytes after which index and producers are stored again: recovery has no more than that to read. */
     private static final int WORTH_STORING = 16 * 1024 * 1024;
-    /** Checkpoints after which a log is taken to be idle. */
-    private static final int IDLE_CHECKS = 60;
     /** Snapshots held for a disk that does not take them. */
     private static final int MOST_UNWRITTEN = 4;
 
@@ -39,9 +37,6 @@ final class LogCheckpoint {
     private volatile long recoveryPoint;
     /** End of the log when its indexes and producers were stored completely. */
     private volatile long completeAt = -1;
-    /** Of {@link #look}, which one thread calls. */
-    private long endAtCheck = -1;
-    private int idleChecks;
 
     LogCheckpoint(LogLocks locks, Segments segments, ProducerStates producers, ProducerSnapshots snapshots, LeaderEpochs epochs, LogOffsets offsets,
             LogFlush flush, Availability availability) {
@@ -239,19 +234,5 @@ final class LogCheckpoint {
     /** Whether a start that knows where the log ends has nothing to look for. */
     boolean isComplete() {
         return completeAt == offsets.end() && !availability.hasFailed();
-    }
-
-    /** To be called once per checkpoint. @return for how many of them nothing was appended */
-    int look() {
-        long end = offsets.end();
-        idleChecks = end == endAtCheck ? idleChecks + 1 : 0;
-        endAtCheck = end;
-        return idleChecks;
-    }
-
-    /** Whether nothing was appended for a while, all of it is in the log's own files, and it was not made complete since. */
-    boolean isIdle() {
-        long end = endAtCheck;
-        return idleChecks >= IDLE_CHECKS && completeAt != end && flush.syncedOffset() == end && availability.isOnline();
     }
 }

@@ -50,6 +50,7 @@ final class LogDir {
     private final Map<TopicPartition, SegmentedLog> logs = new ConcurrentHashMap<>();
     /** The topics of which a log has left this folder since the start. */
     private final Set<Uuid> removedTopics = ConcurrentHashMap.newKeySet();
+    private final CheckpointQueue checkpointQueue = new CheckpointQueue(logs);
     private final LogDirCheckpoint checkpoint;
     private final HighWatermarkCheckpoint highWatermarks;
     private final DiskProbe probe;
@@ -65,7 +66,7 @@ final class LogDir {
         this.space = space;
         this.files = new LogDirFiles(path);
         this.housekeeping = new LogHousekeeping(path, threads);
-        this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), space, this::suspect);
+        this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), checkpointQueue, space, this::suspect);
         this.highWatermarks = new HighWatermarkCheckpoint(path, logs.values());
         this.probe = new DiskProbe(path, threads, this::fail);
         this.groupCommit = lock == null ? null : new GroupCommit(times, journal, threads, this::suspect);
@@ -143,7 +144,7 @@ final class LogDir {
             }
         });
         housekeeping.every(HIGH_WATERMARK_INTERVAL_MILLIS, () -> {
-            if (failure == null) {
+            if (failure == null && (checkpointQueue.takeHasChanges() || highWatermarks.hasFailed())) {
                 highWatermarks.update();
             }
         });
@@ -162,13 +163,17 @@ final class LogDir {
         return checkpoint;
     }
 
+    CheckpointQueue checkpointQueue() {
+        return checkpointQueue;
+    }
+
     HighWatermarkCheckpoint highWatermarks() {
         return highWatermarks;
     }
 
     void add(List<SegmentedLog> added) throws IOException {
         DurableFile.syncFolder(path);
-        added.forEach(log -> logs.put(log.topicPartition(), log));
+        added.forEach(this::found);
         checkpoint.begun(added);
         highWatermarks.lower();
     }
@@ -176,10 +181,12 @@ final class LogDir {
     /** Takes in a log whose folder was here at the start. */
     void found(SegmentedLog log) {
         logs.put(log.topicPartition(), log);
+        checkpointQueue.add(log);
     }
 
     void remove(SegmentedLog log) {
         logs.remove(log.topicPartition(), log);
+        checkpointQueue.add(log);
         removedTopics.add(log.topicId());
     }
 

@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -32,6 +34,7 @@ final class LogDirCheckpoint {
 
     private final OffsetCheckpoint file;
     private final Collection<SegmentedLog> logs;
+    private final CheckpointQueue queue;
     private final DiskSpace space;
     private final Consumer<Exception> onFailure;
     /** What the file holds; guarded by this. */
@@ -39,16 +42,17 @@ final class LogDirCheckpoint {
     /** Of {@link #run}'s thread: how many logs the file tells of, and for how many checkpoints it may lack something. */
     private int told = -1;
     private int owed;
-    /** Likewise: whose turn it is to be stored. */
-    private int turn;
+    /** Likewise: the partitions whose recovery points have moved since the file was written. */
+    private final Set<TopicPartition> moved = new HashSet<>();
 
     /**
      * @param logs      those in the folder, as they come and go
      * @param onFailure told of what the disk did
      */
-    LogDirCheckpoint(OffsetCheckpoint file, Collection<SegmentedLog> logs, DiskSpace space, Consumer<Exception> onFailure) {
+    LogDirCheckpoint(OffsetCheckpoint file, Collection<SegmentedLog> logs, CheckpointQueue queue, DiskSpace space, Consumer<Exception> onFailure) {
         this.file = file;
         this.logs = logs;
+        this.queue = queue;
         this.space = space;
         this.onFailure = onFailure;
     }
@@ -65,16 +69,25 @@ final class LogDirCheckpoint {
 
     /** @param fewSynced logs that are synced in their own files rather than journaled */
     void run(int fewSynced) {
-        List<SegmentedLog> present = List.copyOf(logs);
-        boolean large = flush(present, fewSynced);
-        boolean stored = store(present);
-        if (stored || owed > 0 || present.size() != told) {
+        List<SegmentedLog> due = queue.nextRound(fewSynced, MOST_COMPLETED);
+        boolean large;
+        try {
+            large = flush(due, fewSynced);
+            store(due);
+        } catch (RuntimeException | Error e) {
+            due.forEach(queue::defer);
+            throw e;
+        }
+        int count = logs.size();
+        if (!moved.isEmpty() || count != told) {
             owed++;
             try {
-                if (large || present.size() != told || owed > MOST_OWED || isMuchNew(present)) {
+                // A file of many logs is not written for each of them: where it lags behind, the next start reads a little more.
+                if (large || count != told || owed > MOST_OWED || moved.size() * MUCH >= count) {
                     write(Map.of());
-                    told = present.size();
+                    told = count;
                     owed = 0;
+                    moved.clear();
                 }
             } catch (IOException e) {
                 notWritten(file.file(), e);
@@ -82,40 +95,40 @@ final class LogDirCheckpoint {
         }
     }
 
-    /** @return whether a recovery point may have moved */
-    private boolean store(List<SegmentedLog> present) {
+    private void store(List<SegmentedLog> due) {
         int completed = 0;
         int written = 0;
-        boolean stored = false;
-        int from = turn < present.size() ? turn : 0;
-        for (int i = 0; i < present.size() && written < MOST_WRITTEN; i++) {
-            turn = (from + i + 1) % present.size();
-            SegmentedLog log = present.get((from + i) % present.size());
+        for (SegmentedLog log : due) {
+            if (written == MOST_WRITTEN) {
+                queue.defer(log);
+                continue;
+            }
             try {
                 if (log.checkpoint().isOwed()) {
-                    stored = true;
                     written += log.checkpoint().store(false) ? 1 : 0;
                 }
                 log.replica().storeManifest();
-                if (completed < MOST_COMPLETED && log.checkpoint().isIdle()) {
+                if (completed < MOST_COMPLETED && queue.isIdle(log)) {
                     log.checkpoint().complete();
                     completed++;
-                    stored = true;
                 }
+                queue.visited(log);
             } catch (IOException | RuntimeException e) {
+                queue.defer(log);
                 notWritten(log.folder(), e);
             }
+            if (hasMoved(log)) {
+                moved.add(log.topicPartition());
+            }
         }
-        return stored;
     }
 
     /** @return whether there was so much of a log that the next start should not read it again */
-    private static boolean flush(List<SegmentedLog> present, int fewSynced) {
+    private boolean flush(List<SegmentedLog> due, int fewSynced) {
         List<FlushPlan.Backlog<SegmentedLog>> backlogs = new ArrayList<>();
-        for (SegmentedLog log : present) {
-            int idleChecks = log.checkpoint().look();
+        for (SegmentedLog log : due) {
             if (log.isOnline() && log.flush().syncedOffset() < log.endOffset()) {
-                backlogs.add(new FlushPlan.Backlog<>(log, log.flush().backlog(), idleChecks));
+                backlogs.add(new FlushPlan.Backlog<>(log, log.flush().backlog(), queue.idleRounds(log)));
             }
         }
         FlushPlan<SegmentedLog> plan = FlushPlan.of(backlogs, fewSynced);
@@ -130,10 +143,8 @@ final class LogDirCheckpoint {
         return backlogs.stream().anyMatch(backlog -> backlog.bytes() > FlushPlan.FEW_BYTES);
     }
 
-    /** A file that tells of many logs is not written for each of them: where it lags behind, the next start reads a little more. */
-    private synchronized boolean isMuchNew(List<SegmentedLog> present) {
-        long changed = present.stream().filter(log -> !Long.valueOf(log.checkpoint().recoveryPoint()).equals(stored.get(log.topicPartition()))).count();
-        return changed * MUCH >= present.size();
+    private synchronized boolean hasMoved(SegmentedLog log) {
+        return stored.getOrDefault(log.topicPartition(), 0L) != log.checkpoint().recoveryPoint();
     }
 
     /** The next start reads the log for it. A full disk was told of once. */

@@ -14,6 +14,7 @@ final class LogOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(LogOffsets.class);
 
     private final ProducerStates producers;
+    private final Runnable onChange;
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     private volatile long start;
     private volatile long end;
@@ -26,9 +27,13 @@ final class LogOffsets {
     /** Behind the last record that is read only once it is durable. */
     private long withheld;
 
-    /** @param producers who know of open transactions */
-    LogOffsets(ProducerStates producers) {
+    /**
+     * @param producers who know of open transactions
+     * @param onChange  run after the end offset or the high watermark has changed, and whenever the listeners are
+     */
+    LogOffsets(ProducerStates producers, Runnable onChange) {
         this.producers = producers;
+        this.onChange = onChange;
     }
 
     long start() {
@@ -60,6 +65,7 @@ final class LogOffsets {
 
     void endAt(long offset) {
         end = offset;
+        onChange.run();
     }
 
     /** Consumers may read up to there. */
@@ -67,6 +73,7 @@ final class LogOffsets {
         readable = mark;
         highWatermark = Math.min(mark, limit);
         settle();
+        onChange.run();
     }
 
     /** Other copies let consumers read up to there. */
@@ -125,6 +132,7 @@ final class LogOffsets {
 
     /** Tells the listeners. */
     void tell() {
+        onChange.run();
         for (Runnable listener : listeners) {
             try {
                 listener.run();

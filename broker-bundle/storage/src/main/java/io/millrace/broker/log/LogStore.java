@@ -321,6 +321,11 @@ public final class LogStore implements AutoCloseable {
         placement.cordon(cordoned);
     }
 
+    /** Whether a log directory has too little space for records. */
+    public boolean isAnyDiskFull() {
+        return dirs.all().stream().anyMatch(dir -> dir.space().isScarce());
+    }
+
     /** What keeps logs from serving now: folders, and partitions that are offline in folders that work. Also failed moves and retention. */
     public List<LogTrouble> troubles() {
         List<LogTrouble> troubles = new ArrayList<>(dirs.troubles());

@@ -28,6 +28,7 @@ final class SegmentManifest {
 
     private final LogPlace place;
     private final Segments segments;
+    private final Runnable onStale;
     /** The sizes that damaged segments should have, by base offset. */
     private final TreeMap<Long, Long> lost = new TreeMap<>();
 
@@ -35,9 +36,10 @@ final class SegmentManifest {
     /** The file lists the segments before this offset; {@link #NONE} if it has to be written. */
     private volatile long listedUntil = NONE;
 
-    SegmentManifest(LogPlace place, Segments segments) {
+    SegmentManifest(LogPlace place, Segments segments, Runnable onStale) {
         this.place = place;
         this.segments = segments;
+        this.onStale = onStale;
     }
 
     /** Compares the list with the files. To be called before recovery changes any of them. */
@@ -95,6 +97,7 @@ final class SegmentManifest {
     /** Segments are about to change. Durable on return, and needs no space unless segments are lost. */
     void invalidate() throws IOException {
         listedUntil = NONE;
+        onStale.run();
         if (!lost.isEmpty() && !place.dir().space().isScarce()) {
             write(lost);
         } else if (Files.deleteIfExists(file())) {

@@ -34,7 +34,7 @@ final class SegmentedLog implements PartitionLog {
     private final LogLocks locks = LogLocks.create();
     private final LogPlace place;
     private final OpenSegments openSegments;
-    private final Segments segments = new Segments();
+    private final Segments segments = new Segments(this::enqueue);
     private final ProducerStates states;
     private final LogProducers producers;
     private final LeaderEpochs epochs;
@@ -59,6 +59,8 @@ final class SegmentedLog implements PartitionLog {
     private volatile boolean hasUnknownTopic;
     /** Null until the first backup. */
     private volatile AppendPause pause;
+    /** Whether a {@link CheckpointQueue} has the log as changed. */
+    private volatile boolean isQueued;
 
     /** To be opened before anything else. @param producerExpirationMs after which idle producers are forgotten */
     SegmentedLog(PartitionFolder folder, TopicPartition partition, Uuid topicId, LogConfig config, Clock clock, LogDir dir, OpenSegments openSegments,
@@ -73,7 +75,7 @@ final class SegmentedLog implements PartitionLog {
         this.states = new ProducerStates(partition);
         this.producers = new LogProducers(states, segments, locks.appending(), clock, producerExpirationMs);
         this.epochs = new LeaderEpochs(folder.leaderEpochs());
-        this.offsets = new LogOffsets(states);
+        this.offsets = new LogOffsets(states, this::enqueue);
         DurableOffset durable = new DurableOffset();
         this.availability = new Availability(partition, place, durable, offsets);
         this.flush = new LogFlush(partition, topicId, place, segments, offsets, durable, availability, locks);
@@ -83,7 +85,7 @@ final class SegmentedLog implements PartitionLog {
         this.tail = new LogTail(place, segments, offsets, replay, epochs, flush, checkpoint, openSegments, clock);
         this.appender = new LogAppender(partition, place, states, tail, offsets, availability);
         this.reader = new LogReader(partition, segments, offsets, availability);
-        this.manifest = new SegmentManifest(place, segments);
+        this.manifest = new SegmentManifest(place, segments, this::enqueue);
         this.replica = new ReplicaFiles(this, role, manifest);
         this.files = new LogFiles(partition, place, locks, segments, offsets, epochs, tail, replay, flush, checkpoint, availability, openSegments, manifest);
     }
@@ -489,6 +491,18 @@ final class SegmentedLog implements PartitionLog {
     @Override
     public boolean isOnline() {
         return availability.isOnline();
+    }
+
+    private void enqueue() {
+        if (!isQueued) {
+            isQueued = true;
+            place.dir().checkpointQueue().add(this);
+        }
+    }
+
+    /** To be called before the checkpoint reads the log's state, so that it misses no change. */
+    void dequeued() {
+        isQueued = false;
     }
 
     LogSnapshot snapshot(AppendPause appends) {

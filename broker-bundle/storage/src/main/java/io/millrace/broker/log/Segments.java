@@ -16,9 +16,16 @@ final class Segments {
 
     private final ConcurrentSkipListMap<Long, Segment> byBase = new ConcurrentSkipListMap<>();
     private final StampedLock replacing = new StampedLock();
+    private final Runnable onChange;
+
+    /** @param onChange run after a segment was added, removed or replaced */
+    Segments(Runnable onChange) {
+        this.onChange = onChange;
+    }
 
     void add(Segment segment) {
         byBase.put(segment.baseOffset(), segment);
+        onChange.run();
     }
 
     void remove(Segment segment) {
@@ -28,6 +35,7 @@ final class Segments {
         } finally {
             replacing.unlockWrite(stamp);
         }
+        onChange.run();
     }
 
     /** Puts one segment in the place of neighbours that hold the same offsets; it has the base offset of the first. */
@@ -41,6 +49,7 @@ final class Segments {
         } finally {
             replacing.unlockWrite(stamp);
         }
+        onChange.run();
     }
 
     /** To be asked before more than one segment is looked at, for {@link #replacedSince}. */

@@ -46,7 +46,7 @@ class ReplicationSimulationTest {
     @Tag(Suite.SEARCH)
     void theTieredSeedsReachBootstrapsCutBacksAndOrphans() {
         Set<SimulatedTier.Event> missing = EnumSet.allOf(SimulatedTier.Event.class);
-        for (long seed = 1; seed <= 30 && !missing.isEmpty(); seed++) {
+        for (long seed = 1; seed <= 200 && !missing.isEmpty(); seed++) {
             SimulatedCluster cluster =
                     ReplicationSimulation.tiered(TierDefect.NONE).create(seed, null);
             QuietLogging.run(cluster::run);
