@@ -113,6 +113,7 @@ final class ClusterNode implements AutoCloseable {
                 images,
                 node -> connect(node, Hello.Purpose.REPLICATION),
                 (topic, partition, epoch, start) -> metadata.remoteStates().load(topic, partition, epoch, start),
+                metadata.store()::isAnyDiskFull,
                 () -> metadata.settings().number("log.scrub.bytes.per.second"),
                 () -> metadata.settings().number("balancer.bytes.per.second"));
         this.stalls = new StallMonitor(

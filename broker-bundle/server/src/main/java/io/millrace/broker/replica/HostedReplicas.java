@@ -58,6 +58,7 @@ final class HostedReplicas implements ReplicaRoles {
     private final LongSupplier monotonicMillis;
     private final InstantSource clock;
     private final Map<PartitionId, LeaderReplica> leaderReplicas = new ConcurrentHashMap<>();
+    private final Set<LeaderReplica> activeLeaders = ConcurrentHashMap.newKeySet();
     private final Map<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
     /** The logs that have replicas on other nodes. */
     private final Map<PartitionId, PartitionLog> replicated = new ConcurrentHashMap<>();
@@ -107,6 +108,11 @@ final class HostedReplicas implements ReplicaRoles {
         return leaderReplicas.values();
     }
 
+    /** Returns a live view of the leaders whose ISR may need a change, or whose log is offline. An idle one is not in it. */
+    Collection<LeaderReplica> activeLeaders() {
+        return activeLeaders;
+    }
+
     /** Returns a live view. */
     Collection<PartitionLog> logs() {
         return logs.values();
@@ -129,7 +135,9 @@ final class HostedReplicas implements ReplicaRoles {
         endLeadership(id);
         stopFollowing(id);
         leaderReplicas.put(
-                id, LeaderReplica.begin(self, id, assigned, log, highWatermark(id, log), maxLagMs, monotonicMillis));
+                id,
+                LeaderReplica.begin(
+                        self, id, assigned, log, highWatermark(id, log), maxLagMs, monotonicMillis, activeLeaders));
     }
 
     @Override

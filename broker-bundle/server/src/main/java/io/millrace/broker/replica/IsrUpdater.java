@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically checks every partition that this node leads for an ISR shrink or an ISR expansion, and commits all
- * changes to the metadata quorum in one batch. Also gives up leadership of partitions whose disk accepts no writes.
+ * Periodically checks the supplied leaders for an ISR shrink or an ISR expansion, and commits all changes to the
+ * metadata quorum in one batch. Also gives up leadership of partitions whose disk accepts no writes.
  */
 final class IsrUpdater implements AutoCloseable {
 

@@ -34,6 +34,7 @@ final class LeaderReplica implements CommitTracker {
     private final PartitionId id;
     private final PartitionLog log;
     private final LongSupplier clock;
+    private final Set<LeaderReplica> active;
     private final Set<Listener> followers = new CopyOnWriteArraySet<>();
     /** Why the log could not be read for a follower, by node id. */
     private final Map<Integer, String> readErrors = new ConcurrentHashMap<>();
@@ -44,19 +45,24 @@ final class LeaderReplica implements CommitTracker {
     private final LeaderState state;
 
     private boolean ended;
+    private boolean isActive;
     private volatile boolean isLatestOffsetKnown;
     private volatile boolean announcesHighWatermarks;
 
-    private LeaderReplica(PartitionId id, PartitionLog log, LongSupplier clock, LeaderState state) {
+    private LeaderReplica(
+            PartitionId id, PartitionLog log, LongSupplier clock, Set<LeaderReplica> active, LeaderState state) {
         this.id = id;
         this.log = log;
         this.clock = clock;
+        this.active = active;
         this.state = state;
     }
 
     /**
      * @param highWatermark the last high watermark that this node knew
      * @param clock milliseconds from any origin
+     * @param active a concurrent set, in which the leader keeps itself for as long as it needs {@link #proposeIsrChange}
+     *     or its log is offline
      */
     static LeaderReplica begin(
             int self,
@@ -65,14 +71,15 @@ final class LeaderReplica implements CommitTracker {
             PartitionLog log,
             long highWatermark,
             long maxLagMs,
-            LongSupplier clock) {
+            LongSupplier clock,
+            Set<LeaderReplica> active) {
         // A log whose disk is missing has no offsets. The node still leads it, and resigns as soon as another node can
         // lead.
         boolean isOnline = log.isOnline();
         long known = isOnline ? Math.max(highWatermark, log.startOffset()) : 0;
         LeaderState state = new LeaderState(
                 self, assigned, isOnline ? log.endOffset() : 0, log.storedOffset(), known, maxLagMs, clock.getAsLong());
-        LeaderReplica leader = new LeaderReplica(id, log, clock, state);
+        LeaderReplica leader = new LeaderReplica(id, log, clock, active, state);
         log.lead(state.leaderEpoch(), leader, state.highWatermark());
         log.addListener(leader.logListener);
         // Pick up whatever has reached the disk meanwhile.
@@ -202,6 +209,7 @@ final class LeaderReplica implements CommitTracker {
             readable = state.highWatermark();
             isKnown = state.latestOffset().isPresent();
             due = state.due();
+            setActive(!ended);
         } finally {
             lock.unlock();
         }
@@ -211,6 +219,17 @@ final class LeaderReplica implements CommitTracker {
         due.forEach(Runnable::run);
         if (announcesHighWatermarks && readable > before) {
             followers.forEach(follower -> follower.onUpdate(id, true));
+        }
+    }
+
+    private void setActive(boolean wanted) {
+        if (wanted != isActive) {
+            isActive = wanted;
+            if (wanted) {
+                active.add(this);
+            } else {
+                active.remove(this);
+            }
         }
     }
 
@@ -290,7 +309,11 @@ final class LeaderReplica implements CommitTracker {
         }
         lock.lock();
         try {
-            return state.proposeIsrChange(clock.getAsLong());
+            Optional<IsrChangeRequest> request = state.proposeIsrChange(clock.getAsLong());
+            if (state.isCalm() && log.isOnline()) {
+                setActive(false);
+            }
+            return request;
         } finally {
             lock.unlock();
         }

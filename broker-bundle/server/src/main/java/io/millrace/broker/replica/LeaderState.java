@@ -55,8 +55,8 @@ public final class LeaderState {
     private boolean isrChangeInFlight;
     private boolean ended;
     /**
-     * Whether all replicas were in the ISR and had everything at the last check, and nothing has changed since. Time
-     * alone cannot shrink such an ISR, so the periodic check of an idle partition costs next to nothing.
+     * Whether the ISR needed no change and its members had everything at the last check, and nothing has changed since.
+     * Time alone cannot shrink such an ISR, and expands none.
      */
     private boolean isCalm;
 
@@ -257,13 +257,11 @@ public final class LeaderState {
         }
         if (members.keySet().equals(Set.copyOf(assigned.state().isr()))
                 && members.keySet().containsAll(proposedIsr)) {
-            isCalm = members.size() == followers.size()
-                    && followers.entrySet().stream()
-                            .allMatch(follower -> follower.getKey() == self
-                                    || leaderPosition(now)
-                                            .isReached(
-                                                    follower.getValue().appended(),
-                                                    follower.getValue().journaled()));
+            Goal leader = leaderPosition(now);
+            isCalm = members.keySet().stream()
+                    .filter(replica -> replica != self)
+                    .map(followers::get)
+                    .allMatch(follower -> leader.isReached(follower.appended(), follower.journaled()));
             return Optional.empty();
         }
         isrChangeInFlight = true;
@@ -277,6 +275,11 @@ public final class LeaderState {
                 state.leaderEpoch(),
                 state.partitionEpoch(),
                 members));
+    }
+
+    /** Whether {@link #proposeIsrChange} returns nothing, at any time, until another method changes the state. */
+    boolean isCalm() {
+        return isCalm;
     }
 
     /** Handles the controller's response to an ISR change. The change takes effect only when the image has it. */

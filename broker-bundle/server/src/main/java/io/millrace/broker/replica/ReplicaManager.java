@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,6 +44,7 @@ public final class ReplicaManager implements AutoCloseable {
     }
 
     /**
+     * @param isAnyDiskFull while true, idle partitions are checked too, because their leadership may have to move
      * @param scrubBytesPerSecond the rate of background CRC checks; 0 disables them
      * @param moveBytesPerSecond the rate of the copies that the balancer starts
      */
@@ -51,6 +53,7 @@ public final class ReplicaManager implements AutoCloseable {
             Images images,
             Dialer dialer,
             RemoteStates remote,
+            BooleanSupplier isAnyDiskFull,
             LongSupplier scrubBytesPerSecond,
             LongSupplier moveBytesPerSecond) {
         this.dialer = dialer;
@@ -58,7 +61,8 @@ public final class ReplicaManager implements AutoCloseable {
                 self, new Threads(), remote, MAX_LAG_MS, ReplicaManager::now, InstantSource.system());
         this.throttle = new ReplicationThrottle(self, images::image);
         this.moveThrottle = new MoveThrottle(self, images::image, moveBytesPerSecond);
-        this.isrUpdater = new IsrUpdater(self, images, replicas::leaders);
+        this.isrUpdater = new IsrUpdater(
+                self, images, () -> isAnyDiskFull.getAsBoolean() ? replicas.leaders() : replicas.activeLeaders());
         this.repair = new ReplicaRepair(self, images, replicas.logs());
         this.scrubber = new Scrubber(replicas::replicatedLogs, scrubBytesPerSecond);
     }

@@ -17,7 +17,9 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
@@ -39,6 +41,8 @@ class IsrUpdaterTest {
     @TempDir
     private Path directory;
 
+    private final Set<LeaderReplica> active = ConcurrentHashMap.newKeySet();
+
     private static ClusterImage threeNodes() {
         List<MetadataRecord> records = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
@@ -49,6 +53,45 @@ class IsrUpdaterTest {
         records.add(new MetadataRecord.TopicCreated(TOPIC, "orders", 1, 0, Map.of()));
         records.add(new MetadataRecord.PartitionSet(TOPIC, 0, PartitionState.created(List.of(1, 2, 3))));
         return ClusterImage.EMPTY.with(records);
+    }
+
+    @Test
+    void anIdlePartitionIsNotCheckedUntilItChanges() {
+        ClusterImage image = threeNodes()
+                .with(List.of(new MetadataRecord.PartitionSet(
+                        TOPIC,
+                        0,
+                        new PartitionState(
+                                List.of(1, 2, 3), List.of(), List.of(), List.of(1, 2), List.of(), 1, 0, 1))));
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = store.create(new TopicPartition("orders", 0), TOPIC, LogConfig.defaults(), 0);
+            log.append(
+                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])),
+                    Origin.CLIENT,
+                    0,
+                    false);
+            LeaderReplica leader = LeaderReplica.begin(
+                    1,
+                    new PartitionId(TOPIC, 0),
+                    PartitionAssignment.of(image, image.topic("orders").orElseThrow(), 0),
+                    log,
+                    0,
+                    MAX_LAG_MS,
+                    () -> 0,
+                    active);
+            assertThat(leader.proposeIsrChange()).isEmpty();
+            assertThat(active).as("node 2 may time out").containsExactly(leader);
+
+            leader.fetched(new FollowerFetch(2, 2, 1, 1), 0);
+            assertThat(leader.proposeIsrChange()).isEmpty();
+            assertThat(active).as("node 3 cannot join without a fetch").isEmpty();
+
+            leader.fetched(new FollowerFetch(3, 3, 1, 1), 0);
+            assertThat(active).containsExactly(leader);
+            assertThat(leader.proposeIsrChange().orElseThrow().isr()).containsOnlyKeys(1, 2, 3);
+            leader.end();
+            assertThat(active).isEmpty();
+        }
     }
 
     @Test
@@ -80,14 +123,15 @@ class IsrUpdaterTest {
                     log,
                     0,
                     MAX_LAG_MS,
-                    () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                    () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                    active);
             log.append(
                     MemoryRecords.withRecords(
                             Compression.NONE, new SimpleRecord("value".getBytes(StandardCharsets.UTF_8))),
                     Origin.CLIENT,
                     0,
                     true);
-            try (IsrUpdater updater = new IsrUpdater(1, images, () -> List.of(leader))) {
+            try (IsrUpdater updater = new IsrUpdater(1, images, () -> active)) {
                 assertThat(updater).isNotNull();
                 MetadataRecord.PartitionSet set =
                         (MetadataRecord.PartitionSet) committed.take().getFirst();

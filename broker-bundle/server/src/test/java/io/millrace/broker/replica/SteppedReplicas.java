@@ -89,7 +89,9 @@ public final class SteppedReplicas {
     }
 
     public Optional<IsrChangeRequest> proposeIsrChange(PartitionId partition) {
-        return Optional.ofNullable(replicas.leader(partition)).flatMap(LeaderReplica::proposeIsrChange);
+        return Optional.ofNullable(replicas.leader(partition))
+                .filter(replicas.activeLeaders()::contains)
+                .flatMap(LeaderReplica::proposeIsrChange);
     }
 
     public void onIsrChangeResponse(IsrChangeRequest request, Errors error) {
