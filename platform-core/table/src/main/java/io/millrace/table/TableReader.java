@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -33,6 +34,9 @@ public final class TableReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableReader.class);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+    /** Other readers and {@link #close} end a follower's poll early. */
+    private static final Duration FOLLOW_TIMEOUT = Duration.ofSeconds(5);
+
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
     /** Half of Kafka's default for {@code delete.retention.ms}. A reader that paused for longer may miss tombstones. */
     private static final Duration MAX_PAUSE = Duration.ofHours(12);
@@ -48,6 +52,9 @@ public final class TableReader implements AutoCloseable {
     private final Table table;
     private final Runnable reset;
     private volatile boolean isClosed;
+    private volatile boolean isFollowing;
+    /** The threads that need the lock, other than a follower. */
+    private final AtomicInteger readers = new AtomicInteger();
 
     /** Guards the table and the fields below. */
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -113,25 +120,33 @@ public final class TableReader implements AutoCloseable {
     }
 
     /**
-     * Waits briefly for new records, and returns whether there were any. Meant to be called in a loop.
+     * Waits a few seconds for new records, and returns whether there were any. Meant to be called in a loop.
      *
      * @param onFailure receives the first of consecutive refusals by the broker, such as a revoked permission
      */
     public boolean follow(java.util.function.Consumer<ApiException> onFailure) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            boolean hasRecords = poll();
+            consumer();
+            isFollowing = true;
+            boolean hasRecords = poll(readers.get() == 0 ? FOLLOW_TIMEOUT : Duration.ZERO);
             if (isFailing) {
                 LOG.info("resumed reading topic {}", topic.name());
             }
             isFailing = false;
             return hasRecords;
+        } catch (WakeupException e) {
+            if (isClosed) {
+                throw e;
+            }
+            return false;
         } catch (ApiException e) {
             if (!isFailing) {
                 onFailure.accept(e);
             }
             isFailing = true;
         } finally {
+            isFollowing = false;
             lock.unlock();
         }
         Thread.sleep(RETRY_BACKOFF);
@@ -159,7 +174,7 @@ public final class TableReader implements AutoCloseable {
             if (System.nanoTime() - readAt > MAX_PAUSE.toNanos()) {
                 restart();
             }
-            poll();
+            poll(POLL_TIMEOUT);
         }
         readAt = System.nanoTime();
         return lag(ends);
@@ -180,8 +195,8 @@ public final class TableReader implements AutoCloseable {
                 .sum();
     }
 
-    private boolean poll() {
-        ConsumerRecords<byte[], byte[]> records = consumer().poll(POLL_TIMEOUT);
+    private boolean poll(Duration timeout) {
+        ConsumerRecords<byte[], byte[]> records = consumer().poll(timeout);
         table.apply(records);
         readAt = System.nanoTime();
         return !records.isEmpty();
@@ -198,17 +213,37 @@ public final class TableReader implements AutoCloseable {
         return consumer;
     }
 
+    /** @param action may be repeated */
     private <T> T locked(Supplier<T> action) {
+        readers.incrementAndGet();
         try {
+            if (isFollowing) {
+                wakeUp();
+            }
             lock.lockInterruptibly();
         } catch (InterruptedException e) {
             throw new InterruptException(e);
+        } finally {
+            readers.decrementAndGet();
         }
         try {
-            return action.get();
+            while (true) {
+                try {
+                    return action.get();
+                } catch (WakeupException e) {
+                    // Otherwise it was meant for a follower whose poll had just ended.
+                    if (isClosed) {
+                        throw e;
+                    }
+                }
+            }
         } finally {
             lock.unlock();
         }
+    }
+
+    private void wakeUp() {
+        Optional.ofNullable(consumer).ifPresent(Consumer::wakeup);
     }
 
     private void closeConsumer() {
@@ -223,7 +258,7 @@ public final class TableReader implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        Optional.ofNullable(consumer).ifPresent(Consumer::wakeup);
+        wakeUp();
         lock.lock();
         try {
             closeConsumer();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -182,6 +183,26 @@ class TableTest {
 
         assertThat(keys).containsExactly("a");
         assertThatThrownBy(() -> topic.follow(_ -> {})).isInstanceOf(WakeupException.class);
+    }
+
+    @Test
+    void readersBesideAFollowerGetEachRecordOnce() throws Exception {
+        var writer = writer(Fault.NONE);
+        writer.commit(records("first"), null);
+        FutureTask<Void> follower = new FutureTask<>(() -> {
+            while (true) {
+                topic.follow(_ -> {});
+            }
+        });
+        Thread.ofPlatform().daemon().start(follower);
+        for (int i = 0; i < 20; i++) {
+            writer.commit(records("key" + i), null);
+            topic.readToEnd(0);
+            topic.readToEnd(0);
+            assertThat(keys).hasSize(i + 2);
+        }
+        topic.close();
+        assertThatThrownBy(follower::get).hasCauseInstanceOf(WakeupException.class);
     }
 
     private CommitOutcome outcomeAt(long offset, Duration timeout) {

@@ -236,7 +236,7 @@ public final class ConnectorConfigs implements AutoCloseable {
         log.read(Until.END);
     }
 
-    /** Takes what others have written since; returns after a moment if that is nothing. @return whether there was something */
+    /** Takes what others have written since; returns after some seconds if that is nothing. @return whether there was something */
     public boolean follow() throws InterruptedException {
         return log.follow();
     }
