@@ -35,6 +35,7 @@ final class TransactionWriter {
     private final BatchQueue queue;
     private final boolean transactional;
     private final boolean perMark;
+    private final boolean hasCommit;
     private final long intervalMs;
     private final TopicCreation topics;
     private final LargeRecords large;
@@ -60,7 +61,8 @@ final class TransactionWriter {
         String boundary = setup.config().transactionBoundary();
         this.perMark = boundary.equals("connector");
         this.intervalMs = boundary.equals("interval") ? setup.config().transactionIntervalMs(setup.options().flushIntervalMs()) : -1;
-        this.sent = new SentRecords(setup.id(), producer, new SourceErrors(setup), transactional, hears(task));
+        this.sent = new SentRecords(setup.id(), producer, new SourceErrors(setup), transactional, overrides(task, "commitRecord", SourceRecord.class, RecordMetadata.class));
+        this.hasCommit = overrides(task, "commit");
         this.topics = new TopicCreation(setup);
         this.large = new LargeRecords(setup, task.getClass(), producer);
     }
@@ -69,10 +71,10 @@ final class TransactionWriter {
         steps = listener;
     }
 
-    /** Most tasks leave {@code commitRecord} as it is, empty; nothing is kept for them that was sent. */
-    private static boolean hears(SourceTask task) {
+    /** Most tasks leave {@code commitRecord} and {@code commit} empty. No record is kept for the first then, and no thread wakes up for the second. */
+    private static boolean overrides(SourceTask task, String method, Class<?>... parameters) {
         try {
-            return task.getClass().getMethod("commitRecord", SourceRecord.class, RecordMetadata.class).getDeclaringClass() != SourceTask.class;
+            return task.getClass().getMethod(method, parameters).getDeclaringClass() != SourceTask.class;
         } catch (ReflectiveOperationException | LinkageError e) {
             return true;
         }
@@ -122,7 +124,7 @@ final class TransactionWriter {
     }
 
     private long patience() {
-        return open ? intervalMs >= 0 ? Math.max(0, intervalMs - elapsedMs()) : IDLE_MS : Math.min(IDLE_MS, msUntilTold());
+        return open ? intervalMs >= 0 ? Math.max(0, intervalMs - elapsedMs()) : IDLE_MS : hasCommit ? msUntilTold() : Long.MAX_VALUE;
     }
 
     private long msUntilTold() {
