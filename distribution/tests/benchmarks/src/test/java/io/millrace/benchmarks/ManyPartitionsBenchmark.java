@@ -42,6 +42,9 @@ class ManyPartitionsBenchmark {
             .toList();
     private static final Duration IDLE = Duration.ofSeconds(Integer.getInteger("millrace.idle.seconds", 60));
 
+    /** The pause before a second idle measurement. A node syncs and indexes only 20 idle logs a second. */
+    private static final Duration SETTLE = Duration.ofSeconds(Integer.getInteger("millrace.settle.seconds", 0));
+
     /** How long elections are still counted once every partition accepts writes. */
     private static final Duration AFTER_RESTART = Duration.ofSeconds(35);
 
@@ -130,11 +133,11 @@ class ManyPartitionsBenchmark {
                     await(() -> isInSync(admin));
                 });
                 Thread.sleep(IDLE.dividedBy(2));
-                Duration before = cpu();
-                Thread.sleep(IDLE);
-                System.out.printf(
-                        "%s: CPU per idle minute %.1f s, resident memory per node %d MB%n",
-                        system, cpu().minus(before).toMillis() * 60.0 / IDLE.toMillis(), residentMegabytes() / NODES);
+                measureIdle(system);
+                if (SETTLE.isPositive()) {
+                    Thread.sleep(SETTLE);
+                    measureIdle(system + ", settled");
+                }
                 time(system, "write to each partition", () -> writeToAll(producer));
                 time(system, "write to each partition after SIGKILL of a node", () -> {
                     kill(processes[0]);
@@ -158,6 +161,14 @@ class ManyPartitionsBenchmark {
         } finally {
             Stream.of(processes).filter(process -> process != null).forEach(ManyPartitionsBenchmark::kill);
         }
+    }
+
+    private void measureIdle(String system) throws InterruptedException, IOException {
+        Duration before = cpu();
+        Thread.sleep(IDLE);
+        System.out.printf(
+                "%s: CPU per idle minute %.1f s, resident memory per node %d MB%n",
+                system, cpu().minus(before).toMillis() * 60.0 / IDLE.toMillis(), residentMegabytes() / NODES);
     }
 
     private void start(List<Broker> brokers, int... nodes) throws InterruptedException, ExecutionException {
