@@ -1,5 +1,6 @@
 package io.millrace.broker.fetch;
 
+import io.millrace.api.broker.Broker;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.request.Answer;
@@ -9,6 +10,7 @@ import java.security.SecureRandom;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -31,6 +33,8 @@ public final class Fetch implements Handler {
     private final Traffic traffic;
     private final FetchDeadlines deadlines = new FetchDeadlines();
     private final Set<WaitingFetch> waiting = ConcurrentHashMap.newKeySet();
+    private final IdleFetches idle = new IdleFetches();
+    private final AtomicBoolean watchesMetadata = new AtomicBoolean();
     private volatile boolean closed;
 
     /**
@@ -51,7 +55,33 @@ public final class Fetch implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        return new WaitingFetch(this, metadata, call);
+        WaitingFetch fetch = new WaitingFetch(this, metadata, call);
+        if (IdleFetches.isExtensible(call)) {
+            if (!watchesMetadata.get() && watchesMetadata.compareAndSet(false, true)) {
+                watchMetadata();
+            }
+            if (idle.extend(call, fetch::cancel, now())) {
+                fetch.extendWait(IdleFetches.EXTENDED_WAIT_MS);
+            }
+        }
+        return fetch;
+    }
+
+    /** Sees every request before its handler does. */
+    public void onRequest(Call call) {
+        if (call.endpoint().isInternal() && watchesMetadata.get()) {
+            idle.onRequest(call, now());
+        }
+    }
+
+    /** As often as the consumers would otherwise ask. A lease expires without a notification. */
+    private void watchMetadata() {
+        deadlines.in(Broker.EXTENSIBLE_FETCH_WAIT_MS, this::watchMetadata);
+        idle.onMetadata(metadata.image(), metadata.mayLead(), now());
+    }
+
+    private static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Answers at once whoever waits, now and from now on. */
@@ -84,7 +114,7 @@ public final class Fetch implements Handler {
     /** @throws ApiException if the session cannot go on */
     FetchSession session(FetchRequest request) {
         FetchMetadata asked = request.metadata();
-        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        long now = now();
         if (!asked.isFull()) {
             return sessions.resume(asked.sessionId(), now);
         }

@@ -39,6 +39,7 @@ final class WaitingFetch implements Answer {
     private final boolean committed;
     private final boolean full;
     private final Endpoint endpoint;
+    private int maxWaitMs;
     private FetchSession session;
     private boolean held;
     private Deadline deadline;
@@ -62,6 +63,12 @@ final class WaitingFetch implements Answer {
         this.committed = Isolation.isCommitted(request.data().isolationLevel());
         this.full = request.metadata().isFull();
         this.endpoint = call.endpoint();
+        this.maxWaitMs = request.maxWait();
+    }
+
+    /** Before {@link #begin}. */
+    void extendWait(int millis) {
+        maxWaitMs = millis;
     }
 
     @Override
@@ -126,7 +133,7 @@ final class WaitingFetch implements Answer {
         }
         fetch.begins(this);
         session.wake(this::wake);
-        deadline = fetch.deadlines().in(request.maxWait(), this::wake);
+        deadline = fetch.deadlines().in(maxWaitMs, this::wake);
         return false;
     }
 

@@ -146,6 +146,9 @@ public final class Handlers implements ServedVersions {
     /** Never fails: what the handler throws becomes the request's error response, when the answer is awaited. */
     public Answer handle(Call call) {
         try {
+            if (byKey[ApiKeys.FETCH.id] instanceof Fetch fetch) {
+                fetch.onRequest(call);
+            }
             Handler handler = byKey[call.header().apiKey().id];
             short required = handler.minMetadataVersion();
             if (required > MetadataVersion.INITIAL && required > MetadataVersion.usable(images.get())) {

@@ -76,11 +76,15 @@ public final class KafkaClients {
     }
 
     public Consumer<byte[], byte[]> consumer(String clientId, Map<String, ?> settings) {
+        return consumer(clientId, settings, all -> new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+    }
+
+    public <C extends Consumer<byte[], byte[]>> C consumer(String clientId, Map<String, ?> settings, Function<Map<String, Object>, C> constructor) {
         Map<String, Object> all = base(clientId, settings);
         all.put("enable.auto.commit", false);
         all.put("auto.offset.reset", "earliest");
         all.putAll(settings);
-        return make(clientId, () -> new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+        return make(clientId, () -> constructor.apply(all));
     }
 
     public Admin admin(String clientId) {

@@ -28,8 +28,8 @@ public final class SinkGroup {
     }
 
     /** A task's consumer, which {@link #join}s. */
-    static Consumer<byte[], byte[]> consumer(TaskSetup setup) {
-        return setup.clients().consumer("connector-consumer-" + setup.id(), settings(setup));
+    static SinkConsumer consumer(TaskSetup setup) {
+        return setup.clients().consumer("connector-consumer-" + setup.id(), settings(setup), SinkConsumer::new);
     }
 
     static Map<String, Object> settings(TaskSetup setup) {

@@ -31,13 +31,15 @@ public final class SinkWorker implements WorkerTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(SinkWorker.class);
     private static final long MAX_POLL_MS = 1_000;
+    /** The consumer counts whole milliseconds, so a poll can end this early. Another one for the rest would double the cost of an idle task. */
+    private static final long EARLY_MS = 2;
 
     private final TaskSetup setup;
     // Set by the controlling threads, read by the task's.
     private volatile boolean stopping;
     private volatile boolean pauseWanted;
     // Set by the task's thread, read by the one that stops it.
-    private volatile Consumer<byte[], byte[]> consumer;
+    private volatile SinkConsumer consumer;
     private volatile boolean stoppingPlugin;
     private volatile PollDeadline deadline;
 
@@ -75,7 +77,7 @@ public final class SinkWorker implements WorkerTask {
             try {
                 task = (SinkTask) setup.taskClass().getDeclaredConstructor().newInstance();
                 context = new SinkContext(setup.settings(), consumer, recordErrors, new ReportedRecords(pipeline), meters.metrics());
-                assignment = new Assignment(consumer, task, context, offsets, batch, this::hold);
+                assignment = new Assignment(consumer, task, context, offsets, batch, this::onAssigned);
                 hooks = new TaskHooks(setup, task);
                 hooks.offerPlugins();
                 hooks.offerPartitionCounts(topic -> consumer.partitionsFor(topic).size());
@@ -116,7 +118,7 @@ public final class SinkWorker implements WorkerTask {
             }
             assignment.rewind();
             boolean asked = mayCommitNow() && context.takeCommitRequest();
-            if (asked || offsets.msSinceCommit() >= setup.options().flushIntervalMs()) {
+            if (asked || offsets.msSinceCommit() + EARLY_MS >= setup.options().flushIntervalMs()) {
                 commit(progress);
             }
             long timeout = context.takeTimeout();
@@ -132,6 +134,11 @@ public final class SinkWorker implements WorkerTask {
         }
         pauseApplied = wanted;
         hold();
+    }
+
+    private void onAssigned() {
+        hold();
+        consumer.endPendingFetches();
     }
 
     /** Nothing is fetched while the connector is paused, or the task has a batch to take again; what the task itself has paused stays so. */

@@ -1,5 +1,6 @@
 package io.millrace.connect.store;
 
+import io.millrace.api.broker.Broker;
 import io.millrace.connect.client.KafkaClients;
 import io.millrace.table.CompactedTopic;
 import io.millrace.table.ConsumerFactory;
@@ -45,7 +46,7 @@ final class InternalTopicReader implements AutoCloseable {
             KafkaClients clients, Admin admin, InternalTopic topic, Predicate<ConsumerRecord<byte[], byte[]>> table) {
         this.topic = topic;
         ConsumerFactory consumers = settings -> {
-            settings.put("fetch.max.wait.ms", 100);
+            settings.put("fetch.max.wait.ms", Broker.EXTENSIBLE_FETCH_WAIT_MS);
             return clients.consumer("connect-reads-" + topic.name(), settings);
         };
         int partitions = InternalTopicCreator.ensureExists(admin, topic);

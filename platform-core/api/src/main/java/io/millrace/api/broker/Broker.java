@@ -10,6 +10,13 @@ import java.util.Optional;
 public interface Broker {
 
     /**
+     * With this {@code fetch.max.wait.ms}, a consumer in this process allows the broker to hold its fetches for up to 15 seconds once it has been idle
+     * for a while. New records, a metadata change and any other request on the connection end such a fetch at once. The consumer must send such a
+     * request after it seeks, resumes or gains a partition. For earlier releases and for Kafka it is an ordinary value.
+     */
+    int EXTENSIBLE_FETCH_WAIT_MS = 499;
+
+    /**
      * Where clients in this process connect: {@code host:port}. The broker tells them nothing but this address, and keeps them out of limits that
      * are meant for all clients. It is another one after every start.
      */
