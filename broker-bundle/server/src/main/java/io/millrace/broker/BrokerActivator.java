@@ -41,6 +41,7 @@ public final class BrokerActivator implements BundleActivator {
 
     @Override
     public void start(BundleContext context) {
+        ProtocolPreloader.start();
         // Threads inherit it, and Kafka's classes look others up by name there.
         try (var _ = PluginScope.of(BrokerActivator.class.getClassLoader()); StartupReporter reporter = new StartupReporter(NodeConfig.of(context))) {
             server = BrokerServer.start(BrokerConfig.of(NodeConfig.of(context)), reporter::begin);
