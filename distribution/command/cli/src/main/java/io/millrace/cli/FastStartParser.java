@@ -51,7 +51,6 @@ final class FastStartParser {
         return !value.isEmpty() && value.charAt(0) != '-' && value.charAt(0) != '@' && value.indexOf('"') < 0;
     }
 
-    /** Omits {@code --once}, so that the AOT training run loads picocli, which the other commands need. */
     private static boolean set(Start start, String option, String value) {
         try {
             switch (option) {

@@ -53,7 +53,7 @@ final class Start implements Callable<Integer> {
     @Option(names = "--background", description = "Run in the background and return when the node is ready. Stop it with 'millrace stop'.")
     boolean background;
 
-    @Option(names = "--once", hidden = true, description = "Stop as soon as everything has started; for recording the AOT cache.")
+    @Option(names = "--once", hidden = true, description = "Stop as soon as everything has started.")
     private boolean once;
 
     @Override

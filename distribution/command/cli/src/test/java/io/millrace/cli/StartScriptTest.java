@@ -97,6 +97,31 @@ class StartScriptTest {
     }
 
     @Test
+    @Timeout(60)
+    void theRecordedStartIsARestartUpToItsFirstRecord() throws Exception {
+        Path home = distribution("home");
+        // Like the JVM, it writes its cache when it exits. The cache lists the calls so far.
+        Files.writeString(jdk.resolve("bin/java"), """
+                #!/bin/sh
+                for word; do
+                    case ${previous:-} in io.millrace.cli.Main) command=$word ;; --data) data=$word ;; esac
+                    case $word in -XX:AOTCacheOutput=*) cache=${word#*=} ;; esac
+                    previous=$word
+                done
+                mkdir -p "$data/run"
+                echo "$command" >> "$data/calls"
+                trap '[ -z "${cache:-}" ] || cp "$data/calls" "$cache"' EXIT
+                [ "$command" = start ] || exit 0
+                trap 'rm "$data/run/instance.properties"; exit 0' TERM
+                touch "$data/run/instance.properties"
+                while [ -d "$data" ]; do sleep 0.1; done
+                """);
+        run(Map.of(), List.of(home.resolve("bin/millrace").toString(), "record-start"));
+        assertThat(home.resolve("cache/Some_One_25+1_.aot")).content().isEqualToIgnoringWhitespace("start rehearse start produce");
+        assertThat(home.resolve("cache").toFile().list()).containsExactlyInAnyOrder("Some_One_25+1_.aot", "commands-Some_One_25+1_.aot");
+    }
+
+    @Test
     @Timeout(30)
     void nodesThatStartMeanwhileLeaveTheRecordingToTheFirst() throws Exception {
         Path home = distribution("home");
@@ -109,7 +134,7 @@ class StartScriptTest {
         run(Map.of(), start);
         List<String> recorded = List.of();
         while (recorded.isEmpty()) {
-            recorded = Files.readAllLines(calls).stream().filter(call -> call.endsWith("--once")).toList();
+            recorded = Files.readAllLines(calls).stream().filter(call -> call.contains("--etc")).toList();
         }
         assertThat(recorded).hasSize(1);
         assertThat(Files.readAllLines(calls)).hasSize(3);
