@@ -81,9 +81,10 @@ abstract class StageTask implements Task {
         return inputs.stream().anyMatch(ViewInput::hasMoved) || watches.stream().anyMatch(TombstoneWatch::isUnsaved);
     }
 
-    /** The first input commits the counts. @param clock see {@link Problems#encode(long)} */
-    final void flushInputs(long clock) {
+    /** Ends a flush. The first input commits the counts. @param clock see {@link Problems#encode(long)} */
+    final void flushStateAndInputs(long clock) {
         watches.forEach(TombstoneWatch::flush);
+        state.flush();
         inputs.forEach(
                 input -> input.flush((input == inputs.getFirst() ? context.problems() : Problems.NONE).encode(clock)));
     }

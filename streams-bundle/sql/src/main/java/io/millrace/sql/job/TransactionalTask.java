@@ -207,7 +207,7 @@ final class TransactionalTask extends StageTask {
             state.put(TASK_STATE, Utils.utf8(StoredJson.write(current)));
             saved = current;
         }
-        flushInputs(0);
+        flushStateAndInputs(0);
         commitRequested = false;
     }
 

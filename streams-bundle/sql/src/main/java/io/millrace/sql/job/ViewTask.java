@@ -236,7 +236,7 @@ final class ViewTask extends StageTask {
             saved = current;
         }
         flushedClock = stage.clock();
-        flushInputs(flushedClock);
+        flushStateAndInputs(flushedClock);
         readSinceFlush = false;
         commitRequested = false;
         advancedAt = processed;

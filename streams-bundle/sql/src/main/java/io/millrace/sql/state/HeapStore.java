@@ -18,7 +18,7 @@ final class HeapStore implements Store {
 
     static final String FILE = "entries";
     private static final int ITEM_OVERHEAD = 64;
-    private static final int GROUP_OVERHEAD = 160;
+    private static final int GROUP_OVERHEAD = 184;
 
     /** What the engine adds to the key and value of a changelog record when it schedules checkpoints. */
     private static final int RECORD_OVERHEAD = 120;
@@ -55,15 +55,20 @@ final class HeapStore implements Store {
 
     @Override
     public void put(byte[] group, byte[] item, byte[] value) {
+        put(group, item, value, null);
+    }
+
+    /** @param buffer null if the change needs no changelog record */
+    void put(byte[] group, byte[] item, byte[] value, ChangelogBuffer buffer) {
         if (items(group) == null) {
             if (value == null) {
                 return;
             }
-            recentItems = new SortedItems();
+            recentItems = new SortedItems(group);
             groups.put(recentGroup, recentItems);
             bytes += GROUP_OVERHEAD + group.length;
         }
-        byte[] previous = value == null ? recentItems.remove(item) : recentItems.put(item, value);
+        byte[] previous = value == null ? recentItems.remove(item, buffer) : recentItems.put(item, value, buffer);
         count(group, item, previous, -1);
         count(group, item, value, 1);
         if (recentItems.isEmpty()) {

@@ -7,14 +7,18 @@ import io.millrace.sql.type.DateTimes;
 import io.millrace.sql.type.Interval;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.Values;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
 /** Encodes values so that their unsigned bytes sort as SQL sorts them. The format is stored, and never changes. */
 public final class SortBytes {
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] bytes = new byte[32];
     private int length;
@@ -25,12 +29,19 @@ public final class SortBytes {
     }
 
     public static byte[] ofTime(long time) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(time ^ Long.MIN_VALUE).array();
+        return ofTime(time, State.FIRST);
+    }
+
+    static byte[] ofTime(long time, byte[] suffix) {
+        byte[] bytes = new byte[Long.BYTES + suffix.length];
+        LONGS.set(bytes, 0, time ^ Long.MIN_VALUE);
+        System.arraycopy(suffix, 0, bytes, Long.BYTES, suffix.length);
+        return bytes;
     }
 
     /** Reads the result of {@link #ofTime} at the start of the bytes. */
     public static long time(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).getLong() ^ Long.MIN_VALUE;
+        return (long) LONGS.get(bytes, 0) ^ Long.MIN_VALUE;
     }
 
     public SortBytes add(Object value, boolean descending, boolean nullsFirst) {

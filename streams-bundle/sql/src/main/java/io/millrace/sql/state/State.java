@@ -29,15 +29,15 @@ public final class State implements CheckpointedStore, AutoCloseable {
     public record Entry(byte[] item, byte[] value) {}
 
     private final StateSpace space;
-    private final BiConsumer<byte[], byte[]> changelog;
+    private final ChangelogBuffer changelog;
     private Store store = new HeapStore();
     private long reportedBytes;
     private boolean loaded;
 
-    /** @param changelog receives the key and value of each change, for {@link #restore}; null for a temporary state */
+    /** @param changelog receives records for {@link #restore}, at the latest in {@link #flush}; null for a temporary state */
     public State(StateSpace space, BiConsumer<byte[], byte[]> changelog) {
         this.space = space;
-        this.changelog = changelog;
+        this.changelog = changelog == null ? null : new ChangelogBuffer(changelog);
     }
 
     /** Names a group. The slot tells apart the kinds of state that one operator has. */
@@ -74,10 +74,14 @@ public final class State implements CheckpointedStore, AutoCloseable {
 
     /** @param value null deletes the item */
     public void put(byte[] group, byte[] item, byte[] value) {
+        apply(group, item, value, changelog);
+    }
+
+    /** Brings the changelog up to date. It must follow the last change of a transaction. */
+    public void flush() {
         if (changelog != null) {
-            changelog.accept(Store.key(group, item), value);
+            changelog.flush();
         }
-        apply(group, item, value);
     }
 
     public void clear(byte[] group) {
@@ -89,15 +93,27 @@ public final class State implements CheckpointedStore, AutoCloseable {
     /** Applies a record of the changelog. */
     public void restore(byte[] key, byte[] value) {
         int itemStart = Integer.BYTES + ByteBuffer.wrap(key).getInt();
-        apply(Arrays.copyOfRange(key, Integer.BYTES, itemStart), Arrays.copyOfRange(key, itemStart, key.length), value);
+        apply(
+                Arrays.copyOfRange(key, Integer.BYTES, itemStart),
+                Arrays.copyOfRange(key, itemStart, key.length),
+                value,
+                null);
     }
 
-    private void apply(byte[] group, byte[] item, byte[] value) {
-        store.put(group, item, value);
-        if (store instanceof HeapStore heap && Math.abs(heap.bytes() - reportedBytes) >= space.step()) {
+    private void apply(byte[] group, byte[] item, byte[] value, ChangelogBuffer buffer) {
+        if (!(store instanceof HeapStore heap)) {
+            if (buffer != null) {
+                buffer.write(group, item, value);
+            }
+            store.put(group, item, value);
+            return;
+        }
+        heap.put(group, item, value, buffer);
+        if (Math.abs(heap.bytes() - reportedBytes) >= space.step()) {
             long growth = heap.bytes() - reportedBytes;
             reportedBytes = heap.bytes();
             if (space.grow(growth, reportedBytes)) {
+                flush();
                 store = new DiskStore(space.newDirectory(), null);
                 heap.copyTo(store);
                 releaseHeap();

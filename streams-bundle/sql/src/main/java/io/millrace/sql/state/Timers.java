@@ -1,6 +1,5 @@
 package io.millrace.sql.state;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
@@ -21,10 +20,7 @@ public final class Timers {
     }
 
     public void schedule(long time, byte[] key) {
-        byte[] item = ByteBuffer.allocate(Long.BYTES + key.length)
-                .put(SortBytes.ofTime(time))
-                .put(key)
-                .array();
+        byte[] item = SortBytes.ofTime(time, key);
         if (state.get(group, item) == null) {
             state.put(group, item, PRESENT);
         }

@@ -44,6 +44,7 @@ class StateTest {
             state.scan(GROUP)
                     .forEach(entry -> state.put(
                             GROUP, entry.item(), SortBytes.time(entry.item()) % 2 == 0 ? entry.value() : null));
+            state.flush();
             loaded.load(new StoreCheckpoint(checkpoint, state.save(checkpoint), 0));
 
             for (State copy : List.of(state, restored, loaded)) {
@@ -86,6 +87,7 @@ class StateTest {
                         logged.addAndGet(CheckpointSchedule.RECORD_OVERHEAD_BYTES + key.length + value.length))) {
             LongStream.range(0, 100).forEach(number -> state.put(GROUP, SortBytes.ofTime(number), new byte[1]));
 
+            state.flush();
             assertThat(state.copyBytes()).isEqualTo(logged.get());
         }
     }
