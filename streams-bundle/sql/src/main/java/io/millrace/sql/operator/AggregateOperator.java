@@ -10,7 +10,6 @@ import io.millrace.sql.type.RowCodec;
 import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.Values;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,27 +40,34 @@ public final class AggregateOperator implements Operator {
     private final List<TimeBound> windows;
     private final boolean emitOnClose;
     private final Map<RowKey, Group> changed = new LinkedHashMap<>();
-    private int pending;
+    /** The net changes of the rows that those groups remember. Each is its own key. */
+    private Map<RememberedChange, RememberedChange> remembered = new LinkedHashMap<>();
 
-    /** What the current row adds to each call. */
-    private final Object[][] arguments;
+    /** The group of the last row, while it is in the batch. Only for windows. */
+    private Group previous;
 
+    /** What the current row adds to each call that remembers it. */
     private final Bags.Copies[] copies;
 
-    private final class Group {
+    final class Group {
         final byte[] encodedKey;
         final byte[] stateName;
         final long expiry;
         final Accumulator[] accumulators = new Accumulator[calls.length];
 
-        /** The net changes of the remembered rows. Null while there are none. */
-        Map<RememberedChange, RememberedChange> remembered;
+        /** The same key in the window that last followed this one. A row comes to its hopping windows in a fixed order. */
+        Group nextWindow;
+
+        boolean finished;
 
         Object[] key;
         long rows;
         Object[] result;
         boolean failed;
         boolean stored;
+
+        /** Whether it has remembered a row in this batch. */
+        boolean hasRemembered;
 
         Group(byte[] encodedKey, Object[] key) {
             this.encodedKey = encodedKey;
@@ -85,16 +91,10 @@ public final class AggregateOperator implements Operator {
             return State.group(id, slot, encodedKey);
         }
 
-        void remember(RememberedChange change) {
-            if (remembered == null) {
-                remembered = new HashMap<>();
-            }
-            RememberedChange known = remembered.putIfAbsent(change, change);
-            if (known == null) {
-                pending++;
-            } else {
-                known.weight += change.weight;
-            }
+        void remember(int slot, long integer, Bags.Copies encoded, long weight) {
+            hasRemembered = true;
+            RememberedChange change = new RememberedChange(this, slot, integer, encoded);
+            remembered.computeIfAbsent(change, _ -> change).weight += weight;
         }
     }
 
@@ -123,7 +123,6 @@ public final class AggregateOperator implements Operator {
         this.calls = node.calls().stream()
                 .map(call -> new AggregateState(call, retracting, state))
                 .toArray(AggregateState[]::new);
-        this.arguments = new Object[calls.length][];
         this.copies = new Bags.Copies[calls.length];
         this.windows = windows;
         this.emitOnClose = emitOnClose;
@@ -148,7 +147,6 @@ public final class AggregateOperator implements Operator {
     private Group load(RowKey name, byte[] encodedKey, Object[] key) {
         Group group = new Group(encodedKey, key);
         changed.put(name, group);
-        pending++;
         return group;
     }
 
@@ -158,10 +156,12 @@ public final class AggregateOperator implements Operator {
         Group group;
         byte[] encodedKey;
         Bags.Copies spelling;
+        Object[][] arguments = new Object[calls.length][];
         try {
             key = keys.apply(row);
-            name = new RowKey(key);
-            group = changed.get(name);
+            group = predict(key);
+            name = group == null ? new RowKey(key) : null;
+            group = group == null ? changed.get(name) : group;
             encodedKey = group == null ? Bags.checked(RowCodec.key(key)) : null;
             spelling = tracksSpellings ? Bags.Copies.of(key, weight) : null;
             for (int i = 0; i < calls.length; i++) {
@@ -181,20 +181,37 @@ public final class AggregateOperator implements Operator {
         }
         group = group != null ? group : load(name, encodedKey, key);
         group.rows += weight;
+        if (!windows.isEmpty() && group != previous) {
+            if (name != null && previous != null && group.expiry < previous.expiry) {
+                previous.nextWindow = group;
+            }
+            previous = group;
+        }
         if (spelling != null) {
-            group.remember(new RememberedChange(KEY_SPELLINGS, 0, spelling, weight));
+            group.remember(KEY_SPELLINGS, 0, spelling, weight);
         }
         for (int i = 0; i < calls.length; i++) {
             if (arguments[i] != null && calls[i].keepsRows()) {
-                group.remember(new RememberedChange(
-                        FIRST_CALL + i, copies[i] == null ? (Long) arguments[i][0] : 0, copies[i], weight));
+                group.remember(FIRST_CALL + i, copies[i] == null ? (Long) arguments[i][0] : 0, copies[i], weight);
             } else if (arguments[i] != null) {
                 group.accumulators[i].add(arguments[i], weight);
             }
         }
-        if (pending >= BATCH) {
+        if (changed.size() >= BATCH) {
             drain(context.watermark());
+        } else if (remembered.size() >= BATCH) {
+            // The groups stay, because each costs far more to store and to pass on than one of its rows.
+            storeRemembered();
         }
+    }
+
+    /** Returns the key's group if it can tell without hashing, and otherwise null. */
+    private Group predict(Object[] key) {
+        if (previous == null) {
+            return null;
+        }
+        Group guess = previous.nextWindow != null ? previous.nextWindow : previous;
+        return !guess.finished && RowKey.isSame(guess.key, key) ? guess : null;
     }
 
     private static boolean isInteger(Object[] arguments) {
@@ -218,7 +235,9 @@ public final class AggregateOperator implements Operator {
             Group group = groups.next();
             if (group.expiry < watermark) {
                 groups.remove();
-                pending -= 1 + (group.remembered == null ? 0 : group.remembered.size());
+                if (group.hasRemembered) {
+                    storeRemembered();
+                }
                 finish(group, watermark);
             }
         }
@@ -226,21 +245,21 @@ public final class AggregateOperator implements Operator {
     }
 
     private void drain(long watermark) {
+        storeRemembered();
         for (Group group : changed.values()) {
             finish(group, watermark);
         }
         changed.clear();
-        pending = 0;
+        previous = null;
     }
 
     private void finish(Group group, long watermark) {
+        group.finished = true;
+        group.nextWindow = null;
         // In a backlog, most windows open and close within one batch. They need no state.
-        if (!group.stored && group.remembered == null && group.expiry < watermark) {
+        if (!group.stored && !group.hasRemembered && group.expiry < watermark) {
             emit(group);
             return;
-        }
-        if (group.remembered != null) {
-            group.remembered.keySet().forEach(change -> apply(group, change));
         }
         if (!emitOnClose) {
             emit(group);
@@ -248,7 +267,16 @@ public final class AggregateOperator implements Operator {
         store(group);
     }
 
-    private void apply(Group group, RememberedChange change) {
+    private void storeRemembered() {
+        if (!remembered.isEmpty()) {
+            remembered.keySet().forEach(this::apply);
+            // A table that has grown old would cost the garbage collector work for each change.
+            remembered = LinkedHashMap.newLinkedHashMap(remembered.size());
+        }
+    }
+
+    private void apply(RememberedChange change) {
+        Group group = change.group;
         int call = change.slot - FIRST_CALL;
         if (change.weight == 0) {
             return;

@@ -37,14 +37,17 @@ final class RowKey implements Comparable<RowKey> {
 
     @Override
     public boolean equals(Object other) {
-        if (!(other instanceof RowKey key)) {
-            return false;
-        }
+        return other instanceof RowKey key && isSame(values, key.values);
+    }
+
+    /** Whether the values of two keys are equal, and spelled alike. */
+    static boolean isSame(Object[] values, Object[] others) {
         for (int i = 0; i < values.length; i++) {
             // Most values are integers or times, and this call is inlined.
-            if (values[i] instanceof Long number
-                    ? !number.equals(key.values[i])
-                    : !Objects.equals(values[i], key.values[i])) {
+            if (values[i] != others[i]
+                    && (values[i] instanceof Long number
+                            ? !number.equals(others[i])
+                            : !Objects.equals(values[i], others[i]))) {
                 return false;
             }
         }

@@ -5,11 +5,14 @@ import io.millrace.sql.state.Bags;
 import io.millrace.sql.state.SortBytes;
 import io.millrace.sql.type.DateTimes;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 
 /** Assigns rows to session windows. With a watermark, it forgets a session once no row can extend it. */
 public final class SessionOperator extends PartitionOperator {
+
+    private static final int ROWS_BETWEEN_SEEKS = 32;
 
     private final Plan.TimeWindow node;
     private final TimeBound bound;
@@ -86,30 +89,49 @@ public final class SessionOperator extends PartitionOperator {
     @Override
     void onTimer(byte[] key, long watermark) {
         byte[] group = group(key);
-        List<Bags.Copies> session = new ArrayList<>();
-        for (Bags.Copies copies : bags.scan(group)) {
-            if (!session.isEmpty() && time(copies) >= end(session.getLast()) && !close(key, session, watermark)) {
+        byte[] from = SortBytes.ofTime(Long.MIN_VALUE);
+        for (Bags.Copies last = lastOfSession(group, from); last != null; last = lastOfSession(group, from)) {
+            if (expiry(last) >= watermark) {
+                timers.schedule(expiry(last), key);
                 return;
             }
-            session.add(copies);
-        }
-        if (!session.isEmpty()) {
-            close(key, session, watermark);
+            close(group, from, end(last));
+            from = SortBytes.ofTime(end(last));
         }
     }
 
-    /** Returns false, and sets the session's timer, if it is still open. */
-    private boolean close(byte[] key, List<Bags.Copies> session, long watermark) {
-        if (expiry(session.getLast()) >= watermark) {
-            timers.schedule(expiry(session.getLast()), key);
-            return false;
+    /** Returns the last row of the first session from an item on, or null. It skips most rows of a dense session. */
+    private Bags.Copies lastOfSession(byte[] group, byte[] from) {
+        Bags.Copies last = null;
+        Iterator<Bags.Copies> rows = bags.scan(group, from).iterator();
+        for (long read = 1; rows.hasNext(); read++) {
+            Bags.Copies next = rows.next();
+            if (last != null && time(next) >= end(last)) {
+                break;
+            }
+            last = next;
+            if (read % ROWS_BETWEEN_SEEKS == 0) {
+                byte[] later = SortBytes.ofTime(time(last) + node.size() / 4 + 1);
+                Bags.Copies ahead = bags.first(group, later);
+                rows = ahead != null && time(ahead) < end(last)
+                        ? bags.scan(group, later).iterator()
+                        : rows;
+            }
+        }
+        return last;
+    }
+
+    private void close(byte[] group, byte[] from, long end) {
+        List<Bags.Copies> session = new ArrayList<>();
+        for (Bags.Copies copies : bags.scan(group, from)) {
+            if (time(copies) >= end) {
+                break;
+            }
+            session.add(copies);
         }
         if (emitOnClose) {
             compute(session, out);
         }
-        byte[] group = group(key);
         session.forEach(copies -> bags.put(group, copies.with(0, 0)));
-        session.clear();
-        return true;
     }
 }

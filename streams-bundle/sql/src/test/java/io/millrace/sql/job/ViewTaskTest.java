@@ -20,6 +20,8 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import io.millrace.sql.type.SqlType;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +136,41 @@ class ViewTaskTest {
         event(0, "10:00:00");
 
         assertThat(cluster.rows("v")).containsExactly("09:58:00|2", "10:00:00|3");
+    }
+
+    @Test
+    void denseSessionsEndAtEachPauseOfTheGap() {
+        cluster.execute(
+                "CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM session(events, ts, interval '1 second', id)"
+                        + " GROUP BY window_start, window_end EMIT ON WINDOW CLOSE");
+        List<String> counts = new ArrayList<>();
+        LocalDateTime time = LocalDateTime.of(2026, 1, 1, 10, 0, 0, 1_000_000);
+        for (int count = 30; count < 200; count += 11) {
+            for (int i = 1; i <= count; i++) {
+                cluster.append("events", i % 2, null, ("{\"id\":1,\"ts\":\"" + time + "\"}").getBytes(UTF_8));
+                time = time.plus(Duration.ofMillis(i == count ? 1000 : i % 70 == 0 ? 999 : 10));
+            }
+            counts.add(Integer.toString(count));
+        }
+        event(0, "11:00:00");
+        event(1, "11:00:00");
+
+        assertThat(cluster.rows("v")).containsExactlyInAnyOrderElementsOf(counts);
+    }
+
+    @Test
+    void distinctValuesAreCountedAndForgottenWhenABatchHasMoreThanItHolds() {
+        cluster.execute(
+                "CREATE MATERIALIZED VIEW v AS SELECT i % 2, count(DISTINCT i), count(DISTINCT i / 10) tens FROM"
+                        + " (SELECT window_end, generate_series(1, 30000) i FROM tumble(events, ts, interval '1 minute')"
+                        + " WHERE ts < '2026-01-01 11:00') w GROUP BY 1, window_end EMIT ON WINDOW CLOSE");
+        event(0, "10:00:00");
+        event(0, "10:00:01");
+        event(0, "11:00:00");
+        event(1, "11:00:00");
+
+        assertThat(cluster.rows("v")).containsExactlyInAnyOrder("0|15000|3001", "1|15000|3000");
+        assertThat(cluster.stateEntries("v")).isLessThan(5);
     }
 
     @Test
