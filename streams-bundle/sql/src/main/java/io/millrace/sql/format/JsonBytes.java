@@ -3,8 +3,9 @@ package io.millrace.sql.format;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
-/** Searches the content of JSON strings, eight bytes at a time. */
+/** Searches JSON eight bytes at a time. A word may reach beyond the range, but those bytes never count. */
 final class JsonBytes {
 
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -16,7 +17,7 @@ final class JsonBytes {
     /** Returns the index of the first quote or backslash. If the range has none, the result is at least its end. */
     static int nextQuoteOrBackslash(byte[] bytes, int from, int to) {
         int at = from;
-        for (; at <= to - Long.BYTES; at += Long.BYTES) {
+        for (; at < to && at <= bytes.length - Long.BYTES; at += Long.BYTES) {
             long found = quotesAndBackslashes((long) WORDS.get(bytes, at));
             if (found != 0) {
                 return at + Long.numberOfTrailingZeros(found) / Byte.SIZE;
@@ -26,6 +27,41 @@ final class JsonBytes {
             at++;
         }
         return at;
+    }
+
+    /** Returns the index of the first comma, closing brace, space, control character or byte above ASCII, or the end. */
+    static int endOfLiteral(byte[] bytes, int from, int to) {
+        int at = from;
+        for (; at < to && at <= bytes.length - Long.BYTES; at += Long.BYTES) {
+            long word = (long) WORDS.get(bytes, at);
+            long found = below(word, ' ' + 1) | (word & HIGH_BITS) | equal(word, ',') | equal(word, '}');
+            if (found != 0) {
+                return Math.min(to, at + Long.numberOfTrailingZeros(found) / Byte.SIZE);
+            }
+        }
+        while (at < to && bytes[at] > ' ' && bytes[at] != ',' && bytes[at] != '}') {
+            at++;
+        }
+        return Math.min(to, at);
+    }
+
+    /** Whether the range starts with the prefix. For a short one, this is faster than {@link Arrays#equals}. */
+    static boolean startsWith(byte[] bytes, int from, int to, byte[] prefix) {
+        if (prefix.length > to - from) {
+            return false;
+        }
+        long different = 0;
+        int last = prefix.length - Long.BYTES;
+        if (last < 0) {
+            for (int i = 0; i < prefix.length; i++) {
+                different |= prefix[i] ^ bytes[from + i];
+            }
+            return different == 0;
+        }
+        for (int i = 0; i < last; i += Long.BYTES) {
+            different |= (long) WORDS.get(prefix, i) ^ (long) WORDS.get(bytes, from + i);
+        }
+        return different == 0 && (long) WORDS.get(prefix, last) == (long) WORDS.get(bytes, from + last);
     }
 
     /** Whether the range is ASCII that needs no escape. */
@@ -39,23 +75,33 @@ final class JsonBytes {
 
     /** @param specialBits make a byte special, besides being a quote, a backslash or a control character */
     private static boolean hasSpecial(byte[] bytes, int from, int to, long specialBits) {
-        long found = 0;
-        int at = from;
-        for (; at <= to - Long.BYTES; at += Long.BYTES) {
-            long word = (long) WORDS.get(bytes, at);
-            found |= quotesAndBackslashes(word) | below(word, ' ') | (word & specialBits);
+        if (to - from >= Long.BYTES) {
+            // The last word overlaps the one before it.
+            long found = specials((long) WORDS.get(bytes, to - Long.BYTES), specialBits);
+            for (int at = from; at < to - Long.BYTES; at += Long.BYTES) {
+                found |= specials((long) WORDS.get(bytes, at), specialBits);
+            }
+            return found != 0;
         }
-        for (; at < to; at++) {
+        for (int at = from; at < to; at++) {
             int next = bytes[at] & 0xff;
             if (next < ' ' || next == '"' || next == '\\' || (next & specialBits) != 0) {
                 return true;
             }
         }
-        return found != 0;
+        return false;
+    }
+
+    private static long specials(long word, long specialBits) {
+        return quotesAndBackslashes(word) | below(word, ' ') | (word & specialBits);
     }
 
     private static long quotesAndBackslashes(long word) {
-        return below(word ^ (ONES * '"'), 1) | below(word ^ (ONES * '\\'), 1);
+        return equal(word, '"') | equal(word, '\\');
+    }
+
+    private static long equal(long word, char wanted) {
+        return below(word ^ (ONES * wanted), 1);
     }
 
     /** Sets the high bit of the first byte that is less than the limit. Later bytes may be marked wrongly. */

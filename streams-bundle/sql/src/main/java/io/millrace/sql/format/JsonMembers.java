@@ -32,7 +32,9 @@ final class JsonMembers {
     private final int[] otherEnds;
     private final int[] otherCounts;
 
+    /** By position: the bytes from the opening quote of a name to its value. */
     private final byte[][] lastNames = new byte[REMEMBERED_MEMBERS][];
+
     private final int[] lastIndexes = new int[REMEMBERED_MEMBERS];
     private final int[] starts;
     private final int[] ends;
@@ -74,12 +76,23 @@ final class JsonMembers {
         boolean more = peek(at) != '}';
         boolean otherCase = false;
         while (more) {
-            if (peek(at) != '"') {
-                throw malformed();
+            // The records of a topic mostly have the same members in the same order.
+            byte[] last = count < REMEMBERED_MEMBERS ? lastNames[count] : null;
+            int index;
+            if (last != null && JsonBytes.startsWith(bytes, at, to, last)) {
+                index = lastIndexes[count];
+                at += last.length;
+            } else {
+                if (peek(at) != '"') {
+                    throw malformed();
+                }
+                int nameEnd = skipString(at);
+                index = indexOf(at, nameEnd);
+                int end = expect(skipSpace(nameEnd), ':');
+                remember(at, end, index);
+                at = end;
             }
-            int nameEnd = skipString(at);
-            int index = memberAt(at, nameEnd);
-            int start = expect(skipSpace(nameEnd), ':');
+            int start = skipSpace(at);
             int end = skipValue(start);
             if (index >= 0) {
                 starts[index] = start;
@@ -136,17 +149,11 @@ final class JsonMembers {
         return starts[index] >= 0 && json[starts[index]] == '{';
     }
 
-    /** The records of a topic mostly have the same members in the same order. */
-    private int memberAt(int start, int end) {
-        if (count >= REMEMBERED_MEMBERS || end - start > REMEMBERED_NAME_BYTES) {
-            return indexOf(start, end);
-        }
-        byte[] last = lastNames[count];
-        if (last == null || !Arrays.equals(last, 0, last.length, json, start, end)) {
-            lastIndexes[count] = indexOf(start, end);
+    private void remember(int start, int end, int index) {
+        if (count < REMEMBERED_MEMBERS && end - start <= REMEMBERED_NAME_BYTES) {
+            lastIndexes[count] = index;
             lastNames[count] = Arrays.copyOfRange(json, start, end);
         }
-        return lastIndexes[count];
     }
 
     /** Returns -1 for no match, and -2 minus the index for a match in another case or of an alias. */
@@ -193,9 +200,7 @@ final class JsonMembers {
             } while (depth > 0);
             return at;
         }
-        while (at < limit && json[at] > ' ' && json[at] != ',' && json[at] != '}') {
-            at++;
-        }
+        at = JsonBytes.endOfLiteral(json, start, limit);
         if (at == start) {
             throw malformed();
         }

@@ -2,6 +2,7 @@ package io.millrace.sql.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,30 @@ class JsonBytesTest {
                 assertThat(JsonBytes.needsEscapes(bytes)).isEqualTo(delimits || value < ' ');
                 assertThat(JsonBytes.isPlain(bytes, 0, 11)).isEqualTo(!delimits && value >= ' ' && value < 128);
                 assertThat(JsonBytes.isPlain(bytes, 0, position)).isTrue();
+                boolean endsLiteral = value <= ' ' || value > 127 || value == ',' || value == '}';
+                assertThat(JsonBytes.endOfLiteral(bytes, 0, 11)).isEqualTo(endsLiteral ? position : 11);
+                assertThat(JsonBytes.endOfLiteral(bytes, 0, 3)).isEqualTo(endsLiteral ? Math.min(position, 3) : 3);
+                for (int length : List.of(3, 10)) {
+                    byte[] prefix = "#".repeat(length).getBytes(UTF_8);
+                    assertThat(JsonBytes.startsWith(bytes, 0, 11, prefix))
+                            .isEqualTo(value == '#' || position >= length);
+                    assertThat(JsonBytes.startsWith(bytes, 0, length - 1, prefix))
+                            .isFalse();
+                }
             }
+        }
+    }
+
+    @Test
+    void aCutRecordIsMalformedWhateverFollowsIt() {
+        JsonMembers members = new JsonMembers(List.of("a"));
+        byte[] json = "{\"a\": 12,\"long name\":\"some text\"}        ".getBytes(UTF_8);
+        int end = json.length - Long.BYTES;
+        for (int cut = 0; cut < end; cut++) {
+            members.scan(json, 0, end);
+            int limit = cut;
+
+            assertThatThrownBy(() -> members.scan(json, 0, limit)).hasMessage("it is not a JSON object");
         }
     }
 
@@ -34,6 +58,9 @@ class JsonBytesTest {
                 "{\"a\":1,\"b\":\"an escaped \\\" and \\\\\"}",
                 "{\"b\":2,\"a\":1}",
                 "{\"ab\":\"\\\\\\\"}\",\"\\u0061\":1}",
+                "{\"a\": 1}",
+                "{\"a\":  1 }",
+                "{\"a\" :1}",
                 "{\"a\":1}")) {
             byte[] json = text.getBytes(UTF_8);
             members.scan(json, 0, json.length);
