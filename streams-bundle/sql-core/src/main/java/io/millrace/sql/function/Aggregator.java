@@ -1,6 +1,7 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.plan.AggregateCall;
+import io.millrace.sql.plan.Expr;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.plan.SortKey;
 import java.util.Comparator;
@@ -10,7 +11,9 @@ import java.util.function.UnaryOperator;
 /** A compiled aggregate call, for one thread. */
 public final class Aggregator {
 
+    /** Null without a FILTER clause. */
     private final Evaluator filter;
+
     private final UnaryOperator<Object[]> arguments;
     private final int notNull;
     private final boolean compact;
@@ -18,7 +21,7 @@ public final class Aggregator {
 
     /** @param retracting whether weights may be negative, and results must not depend on the order of rows */
     public Aggregator(AggregateCall call, boolean retracting, ExpressionCompiler compiler) {
-        filter = compiler.compile(call.filter());
+        filter = call.filter().equals(Expr.TRUE) ? null : compiler.compile(call.filter());
         arguments = compiler.projection(Exprs.concat(call.arguments(), Exprs.map(call.order(), SortKey::expr)));
         notNull = Aggregates.argumentThatSkipsNulls(call);
         boolean extreme = Aggregates.isExtreme(call);
@@ -38,7 +41,7 @@ public final class Aggregator {
 
     /** Returns the values of the arguments and then those of the sort keys; null if the row does not count. */
     public Object[] arguments(Object[] row) {
-        if (!filter.test(row)) {
+        if (filter != null && !filter.test(row)) {
             return null;
         }
         Object[] values = arguments.apply(row);

@@ -78,7 +78,7 @@ public final class ExpressionCompiler {
 
     private static Evaluator call(Call call, Evaluator[] arguments) {
         if (Expr.COMPARISONS.contains(call.function())) {
-            return comparison(Evaluators.comparison(call.function()), arguments[0], arguments[1]);
+            return comparison(call, arguments[0], arguments[1]);
         }
         return switch (call.function()) {
             case Expr.AND -> connective(arguments, false);
@@ -100,7 +100,18 @@ public final class ExpressionCompiler {
         return ((Literal) call.argument(index)).value();
     }
 
-    private static Evaluator comparison(IntPredicate test, Evaluator first, Evaluator second) {
+    private static Evaluator comparison(Call call, Evaluator first, Evaluator second) {
+        IntPredicate test = Evaluators.comparison(call.function());
+        // The most common condition needs no call of another closure.
+        if (call.argument(0) instanceof Expr.Column(int index, SqlType _)
+                && call.argument(1) instanceof Literal(Long constant, SqlType _)) {
+            Boolean less = test.test(-1);
+            Boolean equal = test.test(0);
+            Boolean greater = test.test(1);
+            long limit = constant;
+            return row ->
+                    row[index] instanceof Long value ? value < limit ? less : value == limit ? equal : greater : null;
+        }
         return row -> {
             Object left = first.evaluate(row);
             Object right = second.evaluate(row);
