@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
 /** LIKE, SIMILAR TO and regular expressions. */
 final class PatternFunctions {
@@ -140,18 +139,8 @@ final class PatternFunctions {
         });
     }
 
-    private static List<String> groups(Matcher match) {
-        return match.groupCount() == 0
-                ? List.of(match.group())
-                : IntStream.rangeClosed(1, match.groupCount())
-                        .mapToObj(match::group)
-                        .toList();
-    }
-
     private static Object firstMatch(Arguments in, String flags) {
-        RegularExpression regex = regex(in, flags, false);
-        Matcher match = regex.matcher(in.text(0));
-        return regex.findFirst(match, in.text(0)) ? groups(match) : null;
+        return regex(in, flags, false).firstMatch(in.text(0));
     }
 
     /** Finds the next match. After an empty one, the search skips a whole code point. */
@@ -166,7 +155,7 @@ final class PatternFunctions {
         Matcher match = regex(in, flags, true).matcher(in.text(0));
         List<Object> matches = new ArrayList<>();
         for (boolean found = match.find(); found; found = flags.contains("g") && findNext(match, in.text(0))) {
-            matches.add(groups(match));
+            matches.add(RegularExpression.groups(match));
             ArrayFunctions.checkSize(matches.size());
         }
         return matches;

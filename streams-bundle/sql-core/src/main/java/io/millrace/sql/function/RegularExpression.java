@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntFunction;
 
-/** A POSIX regular expression on RE2. Constructs that the two would read differently are rejected. */
+/** A POSIX regular expression on RE2. Constructs that the two would read differently are rejected. For one thread. */
 final class RegularExpression {
 
     private static final int MAX_SIZE = 20_000;
@@ -19,18 +20,23 @@ final class RegularExpression {
     private static final java.util.regex.Pattern BOUND =
             java.util.regex.Pattern.compile("\\{(\\d{1,3})(?:,(\\d{0,3}))?}");
 
+    /** Building a {@link OnePassPattern} costs about as much as this many searches. */
+    private static final int SEARCHES_BEFORE_ONE_PASS = 500;
+
+    private final List<String> tokens = new ArrayList<>();
     private final Pattern pattern;
     private final RequiredText required;
     private boolean hasLazyQuantifier;
+    private int searches;
+    private OnePassPattern onePass;
 
     RegularExpression(String source, boolean ignoreCase) {
         if (ignoreCase && source.chars().anyMatch(c -> c > 127)) {
             throw SqlException.unsupported("a case-insensitive regular expression with characters other than ASCII");
         }
-        List<String> tokens = new ArrayList<>();
         try {
             pattern = Pattern.compile(
-                    translate(source, tokens),
+                    translate(source),
                     Pattern.DOTALL | Pattern.LONGEST_MATCH | (ignoreCase ? Pattern.CASE_INSENSITIVE : 0));
         } catch (PatternSyntaxException e) {
             throw SqlState.INVALID_REGULAR_EXPRESSION.error("invalid regular expression: " + e.getDescription());
@@ -39,25 +45,72 @@ final class RegularExpression {
     }
 
     boolean isFoundIn(String text) {
-        return findFirst(pattern.matcher(Checkpoint.reading(text)), text);
+        int start = required.earliestStart(text);
+        return start >= 0
+                && (usesOnePass(text)
+                        ? onePass.find(text, start) != null
+                        : pattern.matcher(Checkpoint.reading(text)).find(start));
     }
 
-    /** As {@link Matcher#find()} on a new matcher of the text. */
-    boolean findFirst(Matcher matcher, String text) {
+    /** Returns the {@link #groups} of the first match, or null. */
+    List<String> firstMatch(String text) {
+        requireGreedy();
         int start = required.earliestStart(text);
-        return start >= 0 && matcher.find(start);
+        if (start < 0) {
+            return null;
+        }
+        if (!usesOnePass(text)) {
+            Matcher match = matcher(text);
+            return match.find(start) ? groups(match) : null;
+        }
+        int[] bounds = onePass.find(text, start);
+        return bounds == null
+                ? null
+                : groups(
+                        pattern.groupCount(),
+                        group -> bounds[2 * group] < 0
+                                ? null
+                                : text.substring(bounds[2 * group], bounds[2 * group + 1]));
+    }
+
+    /** Returns what each group has matched, or the whole match if there is no group. */
+    static List<String> groups(Matcher match) {
+        return groups(match.groupCount(), match::group);
+    }
+
+    private static List<String> groups(int count, IntFunction<String> group) {
+        String[] groups = new String[Math.max(1, count)];
+        Arrays.setAll(groups, i -> group.apply(count == 0 ? 0 : i + 1));
+        return Arrays.asList(groups);
+    }
+
+    private boolean usesOnePass(String text) {
+        if (searches < SEARCHES_BEFORE_ONE_PASS && ++searches == SEARCHES_BEFORE_ONE_PASS) {
+            prepareOnePass();
+        }
+        return onePass != null && OnePassPattern.canSearch(text);
+    }
+
+    /** Returns whether later searches can do without RE2. */
+    boolean prepareOnePass() {
+        onePass = OnePassPattern.of(tokens, pattern.flags());
+        return onePass != null;
     }
 
     /** Returns a matcher for callers that use the extent of a match. */
     Matcher matcher(String text) {
-        if (hasLazyQuantifier) {
-            throw SqlException.unsupported("extracting text with a non-greedy quantifier");
-        }
+        requireGreedy();
         return pattern.matcher(Checkpoint.reading(text));
     }
 
-    /** @param tokens receives those outside bracket expressions, and the opening of each */
-    private String translate(String source, List<String> tokens) {
+    private void requireGreedy() {
+        if (hasLazyQuantifier) {
+            throw SqlException.unsupported("extracting text with a non-greedy quantifier");
+        }
+    }
+
+    /** Also fills {@link #tokens}, where a bracket expression is one token. */
+    private String translate(String source) {
         StringBuilder out = new StringBuilder();
         // The compiled size of each open group so far, and that of the last item, which a bound multiplies.
         Deque<Long> outer = new ArrayDeque<>();
@@ -66,14 +119,12 @@ final class RegularExpression {
         boolean inBrackets = false;
         boolean afterQuantifier = false;
         int at = 0;
+        int tokenStart = 0;
         while (at < source.length()) {
             int end = tokenEnd(source, at, inBrackets);
             String token = source.substring(at, end);
             out.append(token.startsWith("\\") ? escape(token, inBrackets) : token);
             at = end;
-            if (!inBrackets) {
-                tokens.add(token);
-            }
             boolean quantifier =
                     !inBrackets && ("*+?".contains(token) || (token.startsWith("{") && token.length() > 1));
             hasLazyQuantifier |= quantifier && afterQuantifier;
@@ -92,6 +143,10 @@ final class RegularExpression {
                 inBrackets = token.startsWith("[");
                 last = 1;
                 size++;
+            }
+            if (!inBrackets) {
+                tokens.add(out.substring(tokenStart));
+                tokenStart = out.length();
             }
             if (size > MAX_SIZE || outer.size() > MAX_GROUPS || at > MAX_SIZE) {
                 throw SqlState.INVALID_REGULAR_EXPRESSION.error("invalid regular expression: it is too complex");

@@ -43,7 +43,7 @@ record RequiredText(String text, int lead) {
         return found;
     }
 
-    private static boolean isQuantifier(String token) {
+    static boolean isQuantifier(String token) {
         return "*+?{".indexOf(token.charAt(0)) >= 0;
     }
 
