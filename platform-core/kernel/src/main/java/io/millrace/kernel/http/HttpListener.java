@@ -240,6 +240,9 @@ public final class HttpListener implements AutoCloseable {
             if (route.resource() == null && !router.isComplete()) {
                 throw new HttpError(503, "the node is still starting; /" + String.join("/", target.path()) + " is not available yet");
             }
+            if (route.resource() == null && router.isStopping()) {
+                throw new HttpError(503, "the node is stopping; ask another node, or retry after its restart");
+            }
             if (exchange instanceof HttpsExchange encrypted && door.entrance().isNode(encrypted.getSSLSession())) {
                 door.entrance().auditNodeRequest(route.permission(), right, target.path(), host);
             } else {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -90,6 +91,11 @@ final class Router implements AutoCloseable {
             }
         }
         return complete;
+    }
+
+    /** Whether the node is stopping, so that its bundles withdraw their resources. */
+    boolean isStopping() {
+        return context.getBundle(0).getState() == Bundle.STOPPING;
     }
 
     @Override

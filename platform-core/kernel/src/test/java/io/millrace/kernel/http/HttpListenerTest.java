@@ -28,6 +28,7 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.apache.felix.framework.FrameworkFactory;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.service.condition.Condition;
 
@@ -117,6 +119,16 @@ class HttpListenerTest {
         assertThat(early.body()).contains("still starting");
         allHaveStarted();
         assertThat(send(to("/jobs")).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void whileTheNodeStopsNothingIsSaidToBeMissing() throws Exception {
+        allHaveStarted();
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        framework.getBundleContext().addBundleListener((SynchronousBundleListener)
+                _ -> status.complete(client.sendAsync(to("/subjects").build(), BodyHandlers.discarding()).join().statusCode()));
+        framework.stop();
+        assertThat(status.get(1, TimeUnit.MINUTES)).isEqualTo(503);
     }
 
     private void allHaveStarted() {
