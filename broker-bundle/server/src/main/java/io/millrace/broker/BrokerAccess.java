@@ -109,34 +109,29 @@ record BrokerAccess(Security security, ClusterMetadata metadata, Quotas quotas) 
 
     @Override
     public boolean allows(String principal, String host, Wish action, String request) {
-        if (security.isSecured() && principal.equals(KafkaPrincipal.ANONYMOUS.toString())) {
-            return allowsAnonymous(host, action, request);
-        }
-        int colon = principal.indexOf(':');
-        Caller caller = new Caller(
-                new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1)),
-                host,
-                security.authorizer().orElse(null));
-        try {
-            caller.check(
-                    AclOperation.valueOf(action.operation()),
-                    ResourceType.valueOf(action.type()),
-                    action.resource(),
-                    request);
-            return true;
-        } catch (ApiException _) {
-            return false;
-        }
+        return authorize(principal, host, action, request, true);
     }
 
-    /** An unauthenticated caller needs an ACL that names the anonymous user. A permissive default is not enough. */
-    private boolean allowsAnonymous(String host, Wish action, String request) {
+    @Override
+    public boolean stillAllows(String principal, String host, Wish action, String request) {
+        return authorize(principal, host, action, request, false);
+    }
+
+    private boolean authorize(String principal, String host, Wish action, String request, boolean auditsAllowed) {
         Authorizer acls = security.authorizer().orElse(null);
-        Caller anonymous = new Caller(KafkaPrincipal.ANONYMOUS, host, acls);
+        int colon = principal.indexOf(':');
+        Caller caller = new Caller(
+                new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1)), host, acls);
         AclOperation operation = AclOperation.valueOf(action.operation());
         ResourceType type = ResourceType.valueOf(action.type());
-        boolean allowed = acls != null && acls.grantsByName(anonymous.name(), host, operation, type, action.resource());
-        Audit.log(anonymous, allowed, operation, type, action.resource(), request);
+        // An unauthenticated caller needs an ACL that names the anonymous user. A permissive default is not enough.
+        boolean isAnonymous = security.isSecured() && principal.equals(KafkaPrincipal.ANONYMOUS.toString());
+        boolean allowed = isAnonymous
+                ? acls != null && acls.grantsByName(principal, host, operation, type, action.resource())
+                : caller.may(operation, type, action.resource());
+        if (!allowed || (auditsAllowed && caller.isRestricted())) {
+            Audit.log(caller, allowed, operation, type, action.resource(), request);
+        }
         return allowed;
     }
 

@@ -7,12 +7,16 @@ import io.millrace.api.broker.Access.Wish;
 import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Producer;
+import io.millrace.broker.access.Audit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -155,6 +159,34 @@ class SecuredBrokerTest {
                     .extracting(Appended::error)
                     .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code(), (short) 0);
         }
+    }
+
+    @Test
+    void theAuditLogLeavesOutRepeatedChecksAndTheMarkersOfNodes() throws Exception {
+        List<String> entries = new CopyOnWriteArrayList<>();
+        Consumer<Audit.Event> listener = event -> entries.add(event.principal() + " " + event.detail());
+        Audit.addListener(listener);
+        try {
+            Wish action = Wish.ofCluster("ALTER_CONFIGS");
+            assertThat(broker.access().allows("User:root", "::1", action, "first"))
+                    .isTrue();
+            assertThat(broker.access().stillAllows("User:root", "::1", action, "again"))
+                    .isTrue();
+            assertThat(broker.access().stillAllows("User:bob", "::1", action, "again"))
+                    .isFalse();
+            for (String principal : List.of("Platform:node-2", "User:root")) {
+                try (Admin admin = Admin.create(inProcess(principal))) {
+                    admin.abortTransaction(new AbortTransactionSpec(new TopicPartition("salaries", 0), 7, (short) 0, 0))
+                            .all()
+                            .get();
+                }
+            }
+        } finally {
+            Audit.removeListener(listener);
+        }
+        assertThat(entries)
+                .filteredOn(entry -> entry.matches(".* (first|again|WriteTxnMarkers)"))
+                .containsExactly("User:root first", "User:bob again", "User:root WriteTxnMarkers");
     }
 
     @Test

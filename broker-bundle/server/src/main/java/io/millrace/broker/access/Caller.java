@@ -47,6 +47,11 @@ public final class Caller {
         return host;
     }
 
+    /** Whether this is another node of the cluster. No client can log in as one. */
+    public boolean isNode() {
+        return name.startsWith("Platform:node-");
+    }
+
     /** Whether ACLs are enforced for this caller. */
     public boolean isRestricted() {
         return authorizer != null;

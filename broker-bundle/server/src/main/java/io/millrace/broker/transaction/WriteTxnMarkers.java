@@ -33,7 +33,9 @@ final class WriteTxnMarkers implements Handler {
 
     @Override
     public Answer handle(Call call) {
-        call.checkCluster(call.may(AclOperation.ALTER, ResourceType.CLUSTER, Caller.CLUSTER) ? AclOperation.ALTER : AclOperation.CLUSTER_ACTION);
+        // Alter is audited, which suits an operator's abort but not the end of every transaction.
+        boolean isOperator = !call.caller().isNode() && call.may(AclOperation.ALTER, ResourceType.CLUSTER, Caller.CLUSTER);
+        call.checkCluster(isOperator ? AclOperation.ALTER : AclOperation.CLUSTER_ACTION);
         WriteTxnMarkersRequestData request = call.as(WriteTxnMarkersRequest.class).data();
         return () -> {
             Map<Long, Map<TopicPartition, Errors>> results = new HashMap<>();

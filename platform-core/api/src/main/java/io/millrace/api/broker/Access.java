@@ -84,6 +84,11 @@ public interface Access {
      */
     boolean allows(String principal, String host, Wish action, String request);
 
+    /** Like {@link #allows}, for the periodic check of work that was allowed before. Only a denial is audited. */
+    default boolean stillAllows(String principal, String host, Wish action, String request) {
+        return allows(principal, host, action, request);
+    }
+
     /**
      * Counts bytes against a user's quota, together with those of the user's Kafka clients. Does not block.
      *

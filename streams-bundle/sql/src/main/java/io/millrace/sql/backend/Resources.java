@@ -95,7 +95,7 @@ final class Resources implements Host, AutoCloseable {
         try {
             job.dataflow().topics().forEach(topic -> creator.require(Permissions.Action.READ, topic));
             if (output.equals(job.name().replaceFirst("-r\\d+$", "") + "-output")) {
-                creator.requireConnectors();
+                creator.stillRequireConnectors();
             } else {
                 creator.require(Permissions.Action.WRITE, output);
             }

@@ -34,7 +34,7 @@ record SourceRights(Resources resources) {
     private Optional<String> denial(String creator) {
         try {
             if (!creator.isEmpty()) {
-                new Permissions(resources.node, Identity.parse(creator)).requireConnectors();
+                new Permissions(resources.node, Identity.parse(creator)).stillRequireConnectors();
             }
             return Optional.empty();
         } catch (SqlException e) {

@@ -10,6 +10,7 @@ import io.millrace.sql.type.SqlException;
 import io.millrace.sql.type.SqlState;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The ACLs and quotas of one caller. Thread-safe.
@@ -22,6 +23,7 @@ public record Permissions(Node node, Identity identity) {
     private static final String CLIENT_ID = "sql";
 
     private static final long PAUSE_MILLIS = 100;
+    private static final Access.Wish CONNECTORS = Access.Wish.ofCluster("ALTER_CONFIGS");
 
     public enum Action {
         DESCRIBE,
@@ -37,13 +39,17 @@ public record Permissions(Node node, Identity identity) {
     }
 
     private boolean allows(Access.Wish wish) {
+        return decide(access -> access.allows(identity.principal(), identity.host(), wish, "SQL"));
+    }
+
+    private boolean decide(Predicate<Access> decision) {
         if (identity == null) {
             return true;
         }
         Optional<Access> access = node.find(Access.class);
         // A node without a broker has no ACLs. A broker that is stopping has, but cannot be asked.
         return access.isPresent()
-                ? !access.get().isClosed() || access.get().allows(identity.principal(), identity.host(), wish, "SQL")
+                ? !access.get().isClosed() || decision.test(access.get())
                 : node.require(Broker.class).isForeign();
     }
 
@@ -83,9 +89,19 @@ public record Permissions(Node node, Identity identity) {
 
     /** A connector reaches other servers and the node's files, so it takes the same permission as over REST. */
     public void requireConnectors() {
-        if (!allows(Access.Wish.ofCluster("ALTER_CONFIGS"))) {
+        requireConnectors(allows(CONNECTORS));
+    }
+
+    private void requireConnectors(boolean isAllowed) {
+        if (!isAllowed) {
             throw denied("AlterConfigs on the cluster, to manage connectors");
         }
+    }
+
+    /** Repeats {@link #requireConnectors()} for a running source or sink, without an audit entry each time. */
+    public void stillRequireConnectors() {
+        requireConnectors(
+                decide(access -> access.stillAllows(identity.principal(), identity.host(), CONNECTORS, "SQL")));
     }
 
     public boolean managesSessions() {
