@@ -6,6 +6,7 @@ import io.millrace.itest.support.Millrace;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,12 +42,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * A producer and share group members that join, leave and freeze. A record may be delivered more than once, but only
  * one accept of it may ever succeed: a second one means two owners, or an acknowledgement that the cluster forgot.
  */
-final class QueueWorkload implements AutoCloseable {
+public final class QueueWorkload implements AutoCloseable {
 
     static final String QUEUE = "jobs";
     static final int LOCK_MS = 3_000;
     /** The node options that the workload needs. */
-    static final List<String> OPTIONS = List.of(
+    public static final List<String> OPTIONS = List.of(
             "--set",
             "group.share.record.lock.duration.ms=" + LOCK_MS,
             "--set",
@@ -58,7 +59,8 @@ final class QueueWorkload implements AutoCloseable {
 
     private static final String DELIVER_AT = "millrace.deliver.at";
 
-    private final String bootstrap;
+    private final Map<String, Object> client;
+    private final int recordsPerSecond;
     private final Set<String> produced = ConcurrentHashMap.newKeySet();
     private final Set<String> processed = ConcurrentHashMap.newKeySet();
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
@@ -73,8 +75,16 @@ final class QueueWorkload implements AutoCloseable {
     private volatile boolean closed;
 
     QueueWorkload(String bootstrap, int partitions, int replicas, int memberCount, long seed) throws Exception {
-        this.bootstrap = bootstrap;
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this(Map.of("bootstrap.servers", bootstrap), partitions, replicas, memberCount, 200, seed);
+    }
+
+    /** @param client the settings that all clients share */
+    public QueueWorkload(
+            Map<String, Object> client, int partitions, int replicas, int memberCount, int recordsPerSecond, long seed)
+            throws Exception {
+        this.client = client;
+        this.recordsPerSecond = recordsPerSecond;
+        this.admin = Admin.create(client);
         admin.createTopics(Set.of(new NewTopic(QUEUE, partitions, (short) replicas)))
                 .all()
                 .get();
@@ -93,10 +103,9 @@ final class QueueWorkload implements AutoCloseable {
     }
 
     private void produce(Random random) {
-        try (var client = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", bootstrap, "batch.size", 1_024),
-                new StringSerializer(),
-                new StringSerializer())) {
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.put("batch.size", 1_024);
+        try (var sender = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int number = 0; !calm; number++) {
                 String value = "job " + number;
                 ProducerRecord<String, String> record = new ProducerRecord<>(QUEUE, value, value);
@@ -107,22 +116,21 @@ final class QueueWorkload implements AutoCloseable {
                                     Long.toString(System.currentTimeMillis() + random.nextInt(5_000))
                                             .getBytes(StandardCharsets.UTF_8));
                 }
-                var _ = client.send(record, (_, failure) -> {
+                var _ = sender.send(record, (_, failure) -> {
                     if (failure == null) {
                         produced.add(value);
                     }
                 });
                 if (number % 20 == 0) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(20) / recordsPerSecond);
                 }
             }
         }
     }
 
     private void work(Random random) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                bootstrap,
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.putAll(Map.of(
                 "group.id",
                 QUEUE,
                 "share.acknowledgement.mode",
@@ -134,7 +142,7 @@ final class QueueWorkload implements AutoCloseable {
                 "fetch.max.wait.ms",
                 2_000,
                 "enable.metrics.push",
-                false);
+                false));
         while (!closed) {
             KafkaShareConsumer<String, String> member =
                     new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
@@ -202,15 +210,24 @@ final class QueueWorkload implements AutoCloseable {
         }
     }
 
-    int accepted() {
+    public int accepted() {
         return accepted.size();
     }
 
     /** Lets the members finish the queue without disturbance, checks the outcome, and returns a summary. */
     String finishAndVerify(Millrace node) throws Exception {
+        stopProducing();
+        node.await("the group to have no lag", Duration.ofMinutes(2), this::hasNoLag);
+        return verify();
+    }
+
+    public void stopProducing() throws InterruptedException {
         calm = true;
         producer.join();
-        node.await("the group to have no lag", Duration.ofMinutes(2), this::hasNoLag);
+    }
+
+    /** Checks the outcome once the group has no lag, and returns a summary. */
+    public String verify() throws InterruptedException {
         close();
         assertThat(violations).isEmpty();
         assertThat(produced.stream().filter(value -> !processed.contains(value)))
@@ -221,7 +238,7 @@ final class QueueWorkload implements AutoCloseable {
                 + " redeliveries, " + joins + " joins, " + freezes + " freezes";
     }
 
-    private boolean hasNoLag() {
+    public boolean hasNoLag() {
         try {
             var offsets = admin.listShareGroupOffsets(Map.of(QUEUE, new ListShareGroupOffsetsSpec()))
                     .partitionsToOffsetInfo(QUEUE)

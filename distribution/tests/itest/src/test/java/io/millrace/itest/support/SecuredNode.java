@@ -2,6 +2,7 @@ package io.millrace.itest.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ public final class SecuredNode implements AutoCloseable {
 
     public static final String ADMIN = "admin";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Path directory;
     private final Path data;
@@ -42,6 +43,8 @@ public final class SecuredNode implements AutoCloseable {
     private final int httpPort = Millrace.freePort();
     private final Properties administrator = new Properties();
     private HttpClient http;
+    private long pid;
+    private volatile Path release;
 
     private SecuredNode(Path directory, String data) {
         this.directory = directory;
@@ -51,18 +54,49 @@ public final class SecuredNode implements AutoCloseable {
     /** @param directory the parent of {@code etc} and {@code data}, which are created if necessary */
     public static SecuredNode start(Path directory, Map<String, String> environment, String... options)
             throws Exception {
-        return start(new SecuredNode(directory, "data"), environment, options);
+        return start(new SecuredNode(directory, "data"), Millrace.home(), environment, options);
+    }
+
+    /** Starts a node of the distribution in {@code release}. Nodes with the same directory share their settings. */
+    public static SecuredNode start(Path release, Path directory, String name, String... options) throws Exception {
+        return start(new SecuredNode(directory, name), release, Map.of(), options);
     }
 
     /** Starts another node of this cluster, which shares the settings and the certificate. */
     public SecuredNode join(String name) throws Exception {
-        return start(new SecuredNode(directory, name), Map.of(), "--join", kafkaAddress());
+        return start(Millrace.home(), directory, name, "--join", kafkaAddress());
     }
 
-    private static SecuredNode start(SecuredNode node, Map<String, String> environment, String... options)
+    /** Starts this node again, with its data and ports, after {@link #stop} or {@link #kill}. */
+    public void restart(Path release, String... options) throws Exception {
+        launch(release, Map.of(), options);
+    }
+
+    /** {@code kill -9}. */
+    public void kill() {
+        ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+    }
+
+    public Result stop() throws IOException, InterruptedException {
+        return Millrace.command(TIMEOUT, "stop", "--data", data.toString());
+    }
+
+    public boolean runsEarlierRelease() {
+        return !release.equals(Millrace.home());
+    }
+
+    public long pid() {
+        return pid;
+    }
+
+    public Path data() {
+        return data;
+    }
+
+    private static SecuredNode start(SecuredNode node, Path release, Map<String, String> environment, String... options)
             throws Exception {
         try {
-            node.launch(environment, options);
+            node.launch(release, environment, options);
             return node;
         } catch (Exception | AssertionError failure) {
             node.close();
@@ -70,8 +104,10 @@ public final class SecuredNode implements AutoCloseable {
         }
     }
 
-    private void launch(Map<String, String> environment, String... options) throws Exception {
+    private void launch(Path release, Map<String, String> environment, String... options) throws Exception {
+        this.release = release;
         List<String> command = new ArrayList<>(List.of(
+                release.resolve("bin/millrace").toString(),
                 "start",
                 "--secure",
                 "--background",
@@ -84,16 +120,22 @@ public final class SecuredNode implements AutoCloseable {
                 "--http",
                 "127.0.0.1:" + httpPort));
         command.addAll(List.of(options));
-        Result started = Millrace.commandWith(environment, TIMEOUT, command.toArray(String[]::new));
+        Result started = Result.of(TIMEOUT, command, environment);
         assertThat(started.exitCode()).as(started.output()).isZero();
         try (InputStream settings = Files.newInputStream(file("etc/tls/admin.properties"))) {
             administrator.load(settings);
         }
         administrator.put("bootstrap.servers", "127.0.0.1:" + kafkaPort);
-        connectFrom("127.0.0.1");
+        if (http == null) {
+            connectFrom("127.0.0.1");
+        }
         for (String path : List.of("/health", "/jobs", "/brokers")) {
             await(path, () -> send(ADMIN, "GET", path, "").statusCode() == 200);
         }
+        pid = new ObjectMapper()
+                .readTree(succeed("GET", "/status", ""))
+                .get("pid")
+                .asLong();
     }
 
     /** @param address the loopback address from which later requests are sent */
@@ -165,13 +207,18 @@ public final class SecuredNode implements AutoCloseable {
 
     public HttpResponse<String> send(String user, String method, String target, String body)
             throws IOException, InterruptedException {
+        return send(user, method, target, HttpRequest.BodyPublishers.ofString(body));
+    }
+
+    public HttpResponse<String> send(String user, String method, String target, HttpRequest.BodyPublisher body)
+            throws IOException, InterruptedException {
         String type = target.startsWith("/topics/")
                 ? "application/vnd.kafka.json.v2+json"
                 : target.startsWith("/consumers/") ? "application/vnd.kafka.v2+json" : "application/json";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url() + target))
                 .timeout(TIMEOUT)
                 .header("Content-Type", type)
-                .method(method, HttpRequest.BodyPublishers.ofString(body));
+                .method(method, body);
         if (!user.equals(ANONYMOUS)) {
             byte[] credentials = (user + ":" + password(user)).getBytes(StandardCharsets.UTF_8);
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
@@ -196,7 +243,7 @@ public final class SecuredNode implements AutoCloseable {
             http.shutdownNow();
         }
         try {
-            Millrace.command(TIMEOUT, "stop", "--data", data.toString());
+            stop();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -1,0 +1,120 @@
+package io.millrace.itest.cluster;
+
+import static io.millrace.itest.workload.SecuredCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SecuredNode;
+import io.millrace.itest.workload.SecuredCluster;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Samples of what a node holds, and the check that it does not keep growing. */
+final class ResourceUse {
+
+    /** A tolerance is the difference between two rounds, as tasks, leaders and their connections move. */
+    private enum Resource {
+        HEAP_KB(16 << 10),
+        THREADS(15),
+        VIRTUAL_THREADS(60),
+        FILE_HANDLES(100),
+        DISK_KB(8 << 10);
+
+        final long tolerance;
+
+        Resource(long tolerance) {
+            this.tolerance = tolerance;
+        }
+    }
+
+    private final SecuredNode node;
+    private final Set<String> growingTopics;
+    private final List<Map<Resource, Long>> samples = new ArrayList<>();
+
+    /** @param growingTopics those that are configured to keep all records of the test, and do not count */
+    ResourceUse(SecuredNode node, Set<String> growingTopics) {
+        this.node = node;
+        this.growingTopics = growingTopics;
+    }
+
+    /** Takes a sample after a full garbage collection, and returns it as text. Its dumps stay, to explain a leak. */
+    String sample() throws Exception {
+        Map<Resource, Long> sample = new EnumMap<>(Resource.class);
+        sample.put(Resource.HEAP_KB, liveHeap() >> 10);
+        sample.put(Resource.THREADS, count("task"));
+        sample.put(Resource.VIRTUAL_THREADS, virtualThreads());
+        sample.put(Resource.FILE_HANDLES, count("fd"));
+        sample.put(Resource.DISK_KB, size(node.data().toFile()) >> 10);
+        samples.add(sample);
+        return sample.toString();
+    }
+
+    private long count(String directory) {
+        return new File("/proc/" + node.pid(), directory).list().length;
+    }
+
+    private long liveHeap() throws Exception {
+        String histogram = jcmd("GC.class_histogram").strip();
+        Files.writeString(node.file("heap-" + samples.size() + ".txt"), histogram);
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
+    private long virtualThreads() throws Exception {
+        Path dump = node.file("threads-" + samples.size() + ".txt");
+        jcmd("Thread.dump_to_file " + dump);
+        return Files.readAllLines(dump).stream()
+                .filter(line -> line.matches("#\\d+ \".*\" virtual.*"))
+                .count();
+    }
+
+    private String jcmd(String command) throws Exception {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Result result = Result.of(SecuredCluster.TIMEOUT, List.of(jcmd, Long.toString(node.pid()), command), Map.of());
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    /** Unlike {@link Files#walk}, this tolerates files that are deleted meanwhile. */
+    private long size(File file) {
+        File[] children = file.listFiles();
+        if (children == null) {
+            return file.length();
+        }
+        return growingTopics.contains(file.getName().replaceFirst("-\\d+$", ""))
+                ? 0
+                : Stream.of(children).mapToLong(this::size).sum();
+    }
+
+    /** Compares the last quarter of the samples with the second. The first is the warm-up. */
+    void assertNoGrowth() throws Exception {
+        int quarter = samples.size() / 4;
+        assertAll(Stream.of(Resource.values()).map(resource -> () -> {
+            long early = median(samples.subList(quarter, 2 * quarter), resource);
+            long late = median(samples.subList(samples.size() - quarter, samples.size()), resource);
+            System.out.println(resource + ": " + early + " after the warm-up, " + late + " at the end");
+            assertThat(late).as("%s", resource).isLessThanOrEqualTo(early + resource.tolerance);
+        }));
+        eventually(() -> assertThat(new ObjectMapper()
+                        .readTree(node.succeed("POST", "/plugins/leaks", ""))
+                        .get("unreclaimed"))
+                .as("class loaders of replaced plugins")
+                .isEmpty());
+    }
+
+    private static long median(List<Map<Resource, Long>> samples, Resource resource) {
+        return samples.stream()
+                .map(sample -> sample.get(resource))
+                .sorted()
+                .toList()
+                .get(samples.size() / 2);
+    }
+}
