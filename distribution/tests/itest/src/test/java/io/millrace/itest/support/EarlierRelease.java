@@ -42,13 +42,13 @@ public final class EarlierRelease {
                     archive,
                     commit);
             run("tar", "-xf", archive, "-C", sources.toString());
-            // Earlier releases have no switch for the linter, which takes most of their build time.
+            // The oldest releases have no switch for the linter, which takes most of their build time.
             Path pom = sources.resolve("pom.xml");
             Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
             run(
                     "sh",
                     "-c",
-                    "cd \"$0\" && ./mvnw -q -B -Dmaven.test.skip -Dassembly.skipAssembly -pl distribution/assembly -am"
+                    "cd \"$0\" && ./mvnw -q -B -DskipLint -Dmaven.test.skip -Dassembly.skipAssembly -pl distribution/assembly -am"
                             + " package",
                     sources.toString());
             Files.createFile(built);
