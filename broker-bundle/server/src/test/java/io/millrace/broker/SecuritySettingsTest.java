@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.port.FreePort;
+import io.millrace.broker.monitor.StartupProbes;
 import io.millrace.broker.settings.HostPort;
 import io.millrace.broker.tls.TlsFiles;
 import io.millrace.broker.tls.TlsServer;
@@ -12,6 +14,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
@@ -229,14 +233,37 @@ class SecuritySettingsTest {
                 .containsExactly(false, true);
     }
 
-    private boolean isNode(Map<String, String> peer, String... settings) throws Exception {
+    /** The peer resumes that TLS session on the REST API, which takes over the port. */
+    @Test
+    void aNodeThatCalledDuringTheStartIsStillANodeAfterIt() throws Exception {
+        Security security = security("ssl.cipher.suites", "TLS_CHACHA20_POLY1305_SHA256");
+        SSLContext peer = context(node);
+        int port = FreePort.find();
+        try (StartupProbes _ =
+                        StartupProbes.open(new InetSocketAddress("127.0.0.1", port), security.sslContext(), () -> "");
+                SSLSocket client = (SSLSocket) peer.getSocketFactory().createSocket("127.0.0.1", port)) {
+            client.getOutputStream().write("GET /jobs HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(client.getInputStream().readAllBytes()).asString().startsWith("HTTP/1.1 503");
+            assertThat(client.getSession().getCipherSuite()).isEqualTo("TLS_CHACHA20_POLY1305_SHA256");
+        }
+        assertThat(isNode(security, port, peer)).isTrue();
+    }
+
+    private Security security(String... settings) {
         BrokerConfig config = config(with(node, "listeners", "SASL_SSL://127.0.0.1:0"), settings);
-        Security security = new Security(config, ClientListener.all(config), () -> null);
+        return new Security(config, ClientListener.all(config), () -> null);
+    }
+
+    private boolean isNode(Map<String, String> peer, String... settings) throws Exception {
+        return isNode(security(settings), 0, context(peer));
+    }
+
+    private static boolean isNode(Security security, int port, SSLContext peer) throws Exception {
         try (SSLServerSocket server = (SSLServerSocket) security.sslContext()
                         .getServerSocketFactory()
-                        .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                        .createServerSocket(port, 1, InetAddress.getLoopbackAddress());
                 SSLSocket client =
-                        (SSLSocket) context(peer).getSocketFactory().createSocket("127.0.0.1", server.getLocalPort());
+                        (SSLSocket) peer.getSocketFactory().createSocket("127.0.0.1", server.getLocalPort());
                 SSLSocket accepted = (SSLSocket) server.accept()) {
             accepted.setWantClientAuth(true);
             Thread.ofVirtual().start(client::getSession);

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,13 +84,25 @@ public final class StartupProbes implements AutoCloseable {
     private void serve(Socket socket) {
         CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(() -> closeQuietly(socket));
         try (socket;
-                Socket secured = tls == null ? socket : tls.getSocketFactory().createSocket(socket, null, true)) {
+                Socket secured = tls == null ? socket : encrypt(socket)) {
             respond(requestLine(secured.getInputStream()), secured.getOutputStream());
         } catch (IOException | RuntimeException e) {
             LOG.debug("probe from {} failed: {}", socket.getRemoteSocketAddress(), e.toString());
         } finally {
             connections.release();
         }
+    }
+
+    /**
+     * Asks for the client's certificate, as the REST API does. Other nodes resume their TLS sessions there, and would
+     * stay anonymous without one.
+     */
+    private Socket encrypt(Socket socket) throws IOException {
+        SSLSocket secured = (SSLSocket) tls.getSocketFactory().createSocket(socket, null, true);
+        SSLParameters parameters = tls.getDefaultSSLParameters();
+        parameters.setWantClientAuth(true);
+        secured.setSSLParameters(parameters);
+        return secured;
     }
 
     /** Reads the whole head: closing a socket with unread input would reset the connection. */
