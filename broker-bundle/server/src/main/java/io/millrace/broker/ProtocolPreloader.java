@@ -16,8 +16,12 @@ final class ProtocolPreloader {
         // Type initializes its own subclasses, so it could deadlock with a second thread that begins with one of them.
         var _ = Type.INT8;
         Thread.ofPlatform().name("protocol-preloader").daemon().start(() -> {
-            var _ = ApiKeys.values();
-            var _ = Errors.values();
+            try {
+                var _ = ApiKeys.values();
+                var _ = Errors.values();
+            } catch (LinkageError _) {
+                // A start that failed has stopped the bundle. Otherwise the tables' first user gets this error too.
+            }
         });
     }
 }
