@@ -52,7 +52,7 @@ final class ResourceUse {
         sample.put(Resource.HEAP_KB, liveHeap() >> 10);
         sample.put(Resource.THREADS, count("task"));
         sample.put(Resource.VIRTUAL_THREADS, virtualThreads());
-        sample.put(Resource.FILE_HANDLES, count("fd"));
+        sample.put(Resource.FILE_HANDLES, fileHandles());
         sample.put(Resource.DISK_KB, size(node.data().toFile()) >> 10);
         samples.add(sample);
         return sample.toString();
@@ -60,6 +60,13 @@ final class ResourceUse {
 
     private long count(String directory) {
         return new File("/proc/" + node.pid(), directory).list().length;
+    }
+
+    private long fileHandles() throws Exception {
+        Result listing =
+                Result.of(SecuredCluster.TIMEOUT, List.of("ls", "-l", "/proc/" + node.pid() + "/fd"), Map.of());
+        Files.writeString(node.file("files-" + samples.size() + ".txt"), listing.output());
+        return count("fd");
     }
 
     private long liveHeap() throws Exception {
