@@ -18,6 +18,9 @@ select * from cheap c order by c.n
 
 -- Column names
 select 1, 'a', null, true, 1::int8, 1.5::real, 'a'::varchar, date '2024-01-01', interval '1' day, -id, id::text, (id), abs(id)::text from p where id = 1
+select interval '-32767 days +2147482397:03:00', interval '-2562047788:00:54.775807', interval 'PT2147482397H', interval 'PT9000000000000S'
+select interval '2562047788:00:54.775808'
+select interval '99999999999:00'
 select case when true then 1 end, case when true then 1 else id end, coalesce(1), nullif(1, 2), array[1], tags[1], exists(select), (select id), (select 1 x), trim(name), extract(year from at), at at time zone 'UTC', position('n' in name) from p where id = 1
 select 1 "Mixed Case", 2 as select, 3 value, 4 as Ä, 5 as year, 6 source
 values (1, 'a'), (2.5, null) order by 1 desc

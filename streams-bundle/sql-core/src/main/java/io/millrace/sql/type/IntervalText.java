@@ -14,12 +14,12 @@ public final class IntervalText {
 
     private static final String NUMBER = "([+-]?(?:\\d{1,18}(?:\\.\\d{0,20})?|\\.\\d{1,20}))";
     private static final Pattern CLOCK =
-            Pattern.compile("([+-]?)(\\d{1,9}):(\\d\\d?)(?::(\\d\\d?)(\\.\\d{1,20})?)?(?:\\s+|$)");
+            Pattern.compile("([+-]?)(\\d{1,18}):(\\d\\d?)(?::(\\d\\d?)(\\.\\d{1,20})?)?(?:\\s+|$)");
     private static final Pattern QUANTITY =
             Pattern.compile(NUMBER + "\\s*(?:([a-z]+)(?:\\s+|$)|$|(?<=\\s)(?=[+-]?\\d+:))");
     private static final Pattern ISO =
             Pattern.compile("P(?=.)(?:#Y)?(?:#M)?(?:#W)?(?:#D)?(?:T(?=.)(?:#H)?(?:#M)?(?:#S)?)?"
-                    .replace("#", "(-?\\d{1,9}(?:\\.\\d{1,6})?)"));
+                    .replace("#", "(-?\\d{1,15}(?:\\.\\d{1,6})?)"));
     private static final Pattern SPACE_AFTER_SIGN = Pattern.compile("([+-])\\s++(?=\\d)");
     private static final List<String> ISO_UNITS = List.of("year", "month", "week", "day", "hour", "minute", "second");
 
@@ -100,10 +100,9 @@ public final class IntervalText {
             if (minutes > 59 || seconds > 60) {
                 throw overflow(text);
             }
-            long time = Long.parseLong(clock.group(2)) * DateTimes.HOUR
-                    + minutes * DateTimes.MINUTE
-                    + seconds * DateTimes.SECOND
-                    + DateTimeText.fraction(clock.group(5));
+            long time = Math.addExact(
+                    Math.multiplyExact(Long.parseLong(clock.group(2)), DateTimes.HOUR),
+                    minutes * DateTimes.MINUTE + seconds * DateTimes.SECOND + DateTimeText.fraction(clock.group(5)));
             micros = Math.addExact(micros, clock.group(1).equals("-") ? -time : time);
             return clock.end();
         }
