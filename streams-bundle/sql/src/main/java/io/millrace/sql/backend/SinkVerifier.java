@@ -55,6 +55,8 @@ final class SinkVerifier implements AutoCloseable {
         long refilledAt;
     }
 
+    private record Result(RowComparison.Difference difference, Optional<String> narrowedColumn) {}
+
     private final Resources resources;
     private final Cancellation cancellation = new Cancellation();
     private final ExecutorService thread = new ThreadPoolExecutor(
@@ -82,18 +84,18 @@ final class SinkVerifier implements AutoCloseable {
 
     private void run(CatalogEntry sink, JsonNode config, Progress progress) {
         long start = System.nanoTime();
-        Optional<RowComparison.Difference> difference = Optional.empty();
+        Optional<Result> result = Optional.empty();
         try {
             long written = written(sink);
             if (written >= progress.refilledAt) {
                 try {
-                    difference = compare(sink, config, written);
+                    result = compare(sink, config, written);
                 } finally {
                     long unused = Math.min(start - progress.dueNanos, MAX_UNUSED_NANOS);
                     progress.dueNanos = start - unused + SHARE * (System.nanoTime() - start);
                 }
-                progress.problem = difference
-                        .flatMap(found -> resolve(sink, config, progress, found, written))
+                progress.problem = result.flatMap(found -> resolve(sink, config, progress, found.difference(), written)
+                                .or(found::narrowedColumn))
                         .orElse(null);
             }
             progress.failures = 0;
@@ -116,7 +118,7 @@ final class SinkVerifier implements AutoCloseable {
         return committed == null ? 0 : committed.offset();
     }
 
-    private Optional<RowComparison.Difference> compare(CatalogEntry sink, JsonNode config, long writtenBefore) {
+    private Optional<Result> compare(CatalogEntry sink, JsonNode config, long writtenBefore) {
         RowFormat format = sink.dataflow().output();
         StateSpace space = new StateSpace(resources.node.dataDirectory().resolve("sql/comparison"), HEAP_BYTES);
         try (State state = new State(space, null)) {
@@ -139,7 +141,7 @@ final class SinkVerifier implements AutoCloseable {
                     }
                 }
             }
-            return Optional.of(comparison.difference());
+            return Optional.of(new Result(comparison.difference(), rows.narrowedColumn()));
         }
     }
 

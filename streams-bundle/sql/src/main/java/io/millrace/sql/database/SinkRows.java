@@ -1,5 +1,7 @@
 package io.millrace.sql.database;
 
+import static io.millrace.sql.database.NarrowedColumns.INTEGERS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.database.postgres.PostgresTables;
 import io.millrace.database.sql.Sql;
@@ -26,7 +28,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
@@ -45,7 +47,6 @@ public final class SinkRows {
         FROM pg_class c WHERE oid = to_regclass(?)\
         """;
 
-    private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
     private static final int FETCH_ROWS = 200;
     private static final int KEY_BYTES = 16;
 
@@ -55,6 +56,9 @@ public final class SinkRows {
     private final MessageDigest digest;
     /** The columns whose type in the table keeps each value as it is, or only rounds it. */
     private final List<Column> compared = new ArrayList<>();
+
+    private NarrowedColumns narrowed = new NarrowedColumns(List.of(), Map.of());
+    private boolean comparable;
 
     public SinkRows(RowFormat format, RowComparison comparison) {
         this.format = format;
@@ -69,19 +73,19 @@ public final class SinkRows {
         }
     }
 
-    /** Reads the table at one moment. Returns false if it cannot be compared. */
+    /** Reads the table at one moment. Returns false if the records can say nothing about it. */
     public boolean readTable(SinkDatabase sink) {
         return !sink.database().isMysql()
                 && sink.database().use(sql -> {
                     sql.connection().setAutoCommit(false);
                     sql.execute("SET LOCAL lock_timeout = '1s'");
-                    boolean comparable = sql.isTrue(IS_PLAIN, sink.quoted()) && chooseColumns(sql, sink);
+                    comparable = sql.isTrue(IS_PLAIN, sink.quoted()) && chooseColumns(sql, sink);
                     // The locks on the catalog would otherwise last as long as the scan.
                     sql.connection().commit();
                     if (comparable) {
                         scan(sql, sink);
                     }
-                    return comparable;
+                    return comparable || !narrowed.isEmpty();
                 });
     }
 
@@ -99,6 +103,7 @@ public final class SinkRows {
                 compared.add(new Column(column.name(), SqlType.parse(declared)));
             }
         }
+        narrowed = new NarrowedColumns(format.columns(), types);
         return key.stream().allMatch(column -> keeps(types, column));
     }
 
@@ -130,6 +135,12 @@ public final class SinkRows {
 
     /** @param settled whether the record was in the table before that was read */
     public void readRecord(Record record, boolean settled) {
+        if (record.hasValue() && !narrowed.isEmpty()) {
+            narrowed.check(StoredJson.tree(Utils.utf8(record.value())));
+        }
+        if (!comparable) {
+            return;
+        }
         byte[] values = record.hasValue() ? digest(compared, record.value()) : null;
         byte[] id = key.isEmpty() ? values : digest(key, record.key());
         if (!settled) {
@@ -139,6 +150,11 @@ public final class SinkRows {
         } else {
             comparison.written(id, hash(values));
         }
+    }
+
+    /** Returns a cause and its fix if a column has been too narrow for one of the records. */
+    public Optional<String> narrowedColumn() {
+        return narrowed.problem();
     }
 
     private byte[] digest(List<Column> columns, ByteBuffer json) {

@@ -195,6 +195,26 @@ class SqlHealthIT {
     }
 
     @Test
+    void aSinkReportsAColumnThatDropsAPartOfAValue() throws Exception {
+        sql.run("""
+            CREATE TABLE fees (id int PRIMARY KEY, amount numeric, due timestamp);
+            INSERT INTO fees VALUES (1, 1.5, '2026-01-02 03:04')\
+            """);
+        sql.run("CREATE SINK charged FROM fees INTO '" + shop.url("reports") + "'");
+        String query = "SELECT amount, due::text FROM fees";
+        shop.reports.await(query, List.of("1.5|2026-01-02 03:04:00"));
+
+        shop.reports.run("ALTER TABLE fees ALTER amount TYPE int, ALTER due TYPE date");
+        await(this::findings, "sink charged: column amount of its table is integer");
+        shop.reports.run("ALTER TABLE fees ALTER amount TYPE numeric");
+        await(this::findings, "sink charged: column due of its table is date");
+        shop.reports.run("ALTER TABLE fees ALTER due TYPE timestamp");
+        shop.reports.await(query, List.of("1.5|2026-01-02 03:04:00"));
+        await(() -> shown("SINKS", "charged"), "|0|0|0|null");
+        sql.run("DROP TABLE fees CASCADE");
+    }
+
+    @Test
     void badRowsAreReportedUntilTheyAreCorrected() throws Exception {
         sql.run("CREATE TABLE sales (units int)");
         sql.run("INSERT INTO sales VALUES (0), (1)");
