@@ -51,6 +51,13 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
                 reached || !same ? now : goal);
     }
 
+    /** A follower reports nothing while nothing is written, so its lag begins with the first record that it lacks. */
+    FollowerProgress beforeAppend(Goal now) {
+        return now.isReached(appended, journaled)
+                ? new FollowerProgress(nodeEpoch, appended, journaled, now.at, now)
+                : this;
+    }
+
     /** Whether the follower has all of the leader's records, or had them within the lag limit. */
     boolean isCaughtUp(Goal now, long maxLagMs) {
         return now.isReached(appended, journaled) || now.at - caughtUpAt <= maxLagMs;

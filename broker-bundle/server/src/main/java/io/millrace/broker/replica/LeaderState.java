@@ -133,6 +133,9 @@ public final class LeaderState {
      */
     public void appended(long end, boolean isAwaited, long now) {
         isCalm = false;
+        Goal before = leaderPosition(now);
+        followers.replaceAll((replica, progress) ->
+                isInSync(replica) || proposedIsr.contains(replica) ? progress.beforeAppend(before) : progress);
         appended = end;
         if (isAwaited) {
             awaited = end;

@@ -169,6 +169,23 @@ class LeaderStateTest {
 
     /** An ISR change may have been committed even though the response was lost. */
     @Test
+    void theLagOfAnIdleFollowerBeginsWithTheNextRecord() {
+        LeaderState leader = leader(inSync(0, 1, 2, 3));
+        fetched(leader, 2, 10, 10, 1);
+        fetched(leader, 3, 10, 10, 1);
+        long later = 100 * MAX_LAG_MS;
+
+        leader.appended(11, true, later);
+        assertThat(leader.proposeIsrChange(later + 1)).isEmpty();
+        leader.appended(12, true, later + MAX_LAG_MS);
+        fetched(leader, 2, 12, 12, later + MAX_LAG_MS);
+        assertThat(leader.proposeIsrChange(later + MAX_LAG_MS)).isEmpty();
+
+        assertThat(leader.proposeIsrChange(later + MAX_LAG_MS + 1).orElseThrow().isr())
+                .containsOnlyKeys(1, 2);
+    }
+
+    @Test
     void aReplicaProposedForTheIsrMustHaveARecordBeforeItIsCommitted() {
         LeaderState leader = leader(inSync(0, 1, 2));
         fetched(leader, 2, 10, 10, 1);
