@@ -6,6 +6,7 @@ import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.RouteTable;
+import io.millrace.connect.store.NotLeaderException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -101,7 +102,11 @@ public final class Doorkeeper implements HttpResource, HealthCheck {
         }
         Stage now = stage.get();
         if (now.open() != null) {
-            return now.open().handle(call);
+            try {
+                return now.open().handle(call);
+            } catch (NotLeaderException e) {
+                throw new HttpError(503, e.getMessage());
+            }
         }
         if (probe) {
             return Json.answer(503, Json.object("status", "starting", "message", now.finding().detail()));

@@ -249,7 +249,7 @@ public final class ConnectorConfigs implements AutoCloseable {
 
     private void write(Map<String, Map<String, ?>> records) throws InterruptedException {
         if (!onDuty.getAsBoolean()) {
-            throw new ConnectException(records.keySet() + " cannot be stored: connectors run on another node now");
+            throw new NotLeaderException(records.keySet() + " cannot be stored: connectors run on another node now; try again in a moment");
         }
         send(records);
     }

@@ -8,6 +8,7 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.connect.store.NotLeaderException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,24 @@ class DoorkeeperTest {
         });
         assertThat(early.get().status()).isEqualTo(200);
         assertThat(doorkeeper.findings()).isEmpty();
+    }
+
+    @Test
+    void aWriteThatMeetsALeaderChangeGets503() {
+        Doorkeeper doorkeeper = new Doorkeeper(Duration.ofMinutes(1), "connect");
+        doorkeeper.open(new HttpResource() {
+            @Override
+            public Set<String> paths() {
+                return Set.of("connectors");
+            }
+
+            @Override
+            public HttpAnswer handle(HttpCall call) {
+                throw new NotLeaderException("try again");
+            }
+        });
+        assertThatThrownBy(() -> doorkeeper.handle(get("connectors")))
+                .isInstanceOfSatisfying(HttpError.class, error -> assertThat(error.status()).isEqualTo(503));
     }
 
     @Test
