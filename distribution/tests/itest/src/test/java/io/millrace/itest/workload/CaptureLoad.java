@@ -13,14 +13,14 @@ final class CaptureLoad extends DatabaseLoad {
     CaptureLoad(SecuredCluster cluster, EmbeddedPostgres postgres, long seed) throws Exception {
         super(postgres, "captured", seed);
         target.run(TABLES, "ALTER TABLE entries DROP CONSTRAINT entries_pkey");
-        cluster.first().succeed("PUT", "/connectors/capture/config", """
+        cluster.create("PUT", "/connectors/capture/config", """
             {"connector.class": "io.millrace.cdc.CdcSourceConnector", "database.url": "%s", "topic.prefix": "db", %s}\
             """.formatted(source.url(), AVRO));
         for (String table : List.of("customers", "orders", "entries")) {
             String mode = table.equals("entries")
                     ? "\"insert.mode\": \"insert\""
                     : "\"insert.mode\": \"upsert\", \"pk.mode\": \"record_key\", \"delete.enabled\": \"true\"";
-            cluster.first().succeed("PUT", "/connectors/sink-" + table + "/config", """
+            cluster.create("PUT", "/connectors/sink-" + table + "/config", """
                 {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "connection.url": "jdbc:postgresql://%s/%s",
                  "connection.user": "postgres", "topics": "db.public.%3$s", "table.name.format": "%3$s", %4$s, %5$s}\
                 """.formatted(

@@ -7,7 +7,7 @@ final class CopyLoad extends DatabaseLoad {
 
     CopyLoad(SecuredCluster cluster, EmbeddedPostgres postgres, long seed) throws Exception {
         super(postgres, "copied", seed);
-        cluster.first().succeed("POST", "/copies", """
+        cluster.create("POST", "/copies", """
             {"name": "copied", "config": {"source": "%s", "target": "%s"}}""".formatted(source.url(), target.url()));
     }
 }

@@ -20,7 +20,7 @@ public final class JobLoad extends TopicLoad {
         super(cluster, Measured.EVENTS, Map.of());
         cluster.createTopic(RESULTS, Map.of());
         cluster.upload("POST", "/plugins", plugin(directory, "1.0.0"));
-        cluster.first().succeed("POST", "/jobs", """
+        cluster.create("POST", "/jobs", """
             {"name": "counting", "job": "Measured", "config": {"%s": "count"}}""".formatted(Measured.PROGRAM));
     }
 

@@ -165,6 +165,11 @@ public final class SecuredCluster implements AutoCloseable {
         return rows.stream().sorted().toList();
     }
 
+    /** Creates a connector, copy or job. The request is repeated, because its leader may move meanwhile. */
+    void create(String method, String route, String body) throws Exception {
+        eventually(() -> first().succeed(method, route, body));
+    }
+
     /** Installs or updates a plugin. Repeats an update that was rolled back only because a busy machine was too slow. */
     public void upload(String method, String route, Path jar) throws Exception {
         String target = route + "?filename=" + jar.getFileName();
