@@ -8,11 +8,14 @@ import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ImageChangedException;
 import io.millrace.broker.metadata.Images;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -104,6 +107,7 @@ final class IsrUpdater implements AutoCloseable {
             try {
                 if (!records.isEmpty()) {
                     images.commit(image, records);
+                    describeShrinks(image, records).ifPresent(LOG::info);
                 }
                 return results;
             } catch (ImageChangedException e) {
@@ -117,6 +121,29 @@ final class IsrUpdater implements AutoCloseable {
                 return results;
             }
         }
+    }
+
+    /** Returns one line for the whole batch, which may have thousands of partitions. */
+    static Optional<String> describeShrinks(ClusterImage before, List<MetadataRecord> records) {
+        List<String> shrinks = new ArrayList<>();
+        for (MetadataRecord record : records) {
+            if (record instanceof MetadataRecord.PartitionSet set) {
+                TopicImage topic = before.topic(set.topic()).orElseThrow();
+                PartitionState old = before.partition(topic, set.index());
+                PartitionState next = set.state();
+                // A completed reassignment removes replicas that do not lag.
+                if (old.isr().stream()
+                        .anyMatch(node ->
+                                next.replicas().contains(node) && !next.isr().contains(node))) {
+                    shrinks.add("%s-%d from %s to %s".formatted(topic.name(), set.index(), old.isr(), next.isr()));
+                }
+            }
+        }
+        return shrinks.stream()
+                .findFirst()
+                .map(first -> "Shrinking ISR of " + first
+                        + (shrinks.size() > 1 ? ", and of " + (shrinks.size() - 1) + " more partitions" : "")
+                        + ", because followers lag");
     }
 
     @Override

@@ -137,6 +137,14 @@ class IsrUpdaterTest {
                         (MetadataRecord.PartitionSet) committed.take().getFirst();
                 assertThat(set.state().isr()).containsExactly(1);
                 assertThat(set.state().leader()).isEqualTo(1);
+                assertThat(IsrUpdater.describeShrinks(image, List.of(set)))
+                        .contains("Shrinking ISR of orders-0 from [1, 2, 3] to [1], because followers lag");
+                assertThat(IsrUpdater.describeShrinks(
+                                image.with(List.of(set)),
+                                List.of(new MetadataRecord.PartitionSet(
+                                        TOPIC, 0, PartitionState.created(List.of(1, 2, 3))))))
+                        .as("an expansion")
+                        .isEmpty();
             }
             leader.end();
         }
