@@ -85,7 +85,7 @@ public interface PartitionLog {
     /** Whether {@link #highWatermark} is not behind what consumers were told by former leaders; see {@link CommitTracker#isLatestOffsetKnown}. */
     boolean knowsEnd();
 
-    /** Up to where records are on stable storage here, or everything if the topic has {@code write.caching=true}. */
+    /** Up to where records are on stable storage here, or need not be because of {@code write.caching=true}; see {@link WriteCache}. */
     long storedOffset();
 
     /**
@@ -127,7 +127,7 @@ public interface PartitionLog {
 
     /**
      * Has everything that was appended brought to stable storage, and does not wait. Whoever appends to several logs asks when all of them have their
-     * records: then one write to the disk serves all. Does nothing when the topic has {@code write.caching=true}.
+     * records: then one write to the disk serves all. With {@code write.caching=true}, only transaction markers and decisions are.
      */
     void requestDurable();
 
@@ -138,8 +138,8 @@ public interface PartitionLog {
     void commit();
 
     /**
-     * Blocks until everything before {@code offset} is on stable storage; one fsync serves all who wait on a disk. Returns at once when the
-     * topic has {@code write.caching=true}.
+     * Blocks until everything before {@code offset} is on stable storage; one fsync serves all who wait on a disk. With {@code write.caching=true},
+     * it waits only for transaction markers and decisions.
      *
      * @throws org.apache.kafka.common.errors.KafkaStorageException         if the disk failed; then it is unknown what is stored
      * @throws org.apache.kafka.common.errors.NotLeaderOrFollowerException if it was cut off, see {@link #truncateTo}

@@ -49,6 +49,7 @@ final class SegmentedLog implements PartitionLog {
     private final LogReader reader;
     private final LogFiles files;
     private final ReplicaRole role = new ReplicaRole();
+    private final WriteCache cache = new WriteCache();
     private final SegmentManifest manifest;
     private final ReplicaFiles replica;
     private volatile LogConfig config;
@@ -143,6 +144,7 @@ final class SegmentedLog implements PartitionLog {
         }
         LogLimits limit = limits;
         boolean waits = mustBeDurable && !limit.writeCaching();
+        boolean syncs = limit.writeCaching() && origin != Origin.CLIENT && origin != Origin.IMPORT && WriteCache.mustBeSynced(partition, records);
         Appended appended;
         CommitTracker commitment = role.commitTracker();
         if (commitment != null && mustBeDurable && !origin.isCoordinator()) {
@@ -150,6 +152,9 @@ final class SegmentedLog implements PartitionLog {
         }
         locks.appending().lock();
         try {
+            if (syncs) {
+                cache.beforeSyncedAppend(offsets.end(), flush.durableOffset());
+            }
             role.checkLeaderEpoch(partition, leaderEpoch);
             appended = appender.append(records, origin, leaderEpoch, verification, limit, clock.millis(), waits);
             if (!appended.duplicate()) {
@@ -160,6 +165,9 @@ final class SegmentedLog implements PartitionLog {
                 }
             }
         } finally {
+            if (syncs) {
+                cache.afterSyncedAppend(offsets.end());
+            }
             locks.appending().unlock();
         }
         if (commitment != null) {
@@ -233,13 +241,19 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public long storedOffset() {
-        return limits.writeCaching() ? offsets.end() : flush.durableOffset();
+        return limits.writeCaching() ? cache.storedOffset(offsets.end(), flush.durableOffset()) : flush.durableOffset();
+    }
+
+    /** Up to where the log must be on stable storage before the records below the offset are acknowledged. */
+    private long required(long offset) {
+        return limits.writeCaching() ? cache.required(offset) : offset;
     }
 
     @Override
     public long appendAsReplica(MemoryRecords records, boolean mustBeDurable) {
         LogLimits limit = limits;
         boolean waits = mustBeDurable && !limit.writeCaching();
+        boolean syncs = limit.writeCaching() && WriteCache.mustBeSynced(partition, records);
         long end;
         if (offsets.end() == 0 && epochs.latest() >= 0) {
             // A start keeps the epochs of a log whose segments are all gone. They would fence the leader's older batches.
@@ -251,11 +265,17 @@ final class SegmentedLog implements PartitionLog {
         locks.appending().lock();
         try {
             long first = offsets.end();
+            if (syncs) {
+                cache.beforeSyncedAppend(first, flush.durableOffset());
+            }
             try {
                 appender.follow(records, limit, clock.millis(), waits);
             } finally {
                 // Some of them may have been written.
                 end = offsets.end();
+                if (syncs) {
+                    cache.afterSyncedAppend(end);
+                }
                 if (waits) {
                     offsets.withhold();
                 } else {
@@ -311,14 +331,14 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public void requestDurable() {
-        if (!limits.writeCaching()) {
+        if (flush.durableOffset() < required(offsets.end())) {
             flush.request();
         }
     }
 
     @Override
     public void commit() {
-        if (!limits.writeCaching()) {
+        if (flush.durableOffset() < required(offsets.end())) {
             flush.commit();
         }
     }
@@ -329,8 +349,8 @@ final class SegmentedLog implements PartitionLog {
         if (commitment != null) {
             requestDurable();
             commitment.await(offset);
-        } else if (!limits.writeCaching()) {
-            flush.await(offset);
+        } else {
+            flush.await(required(offset));
         }
     }
 
@@ -341,7 +361,7 @@ final class SegmentedLog implements PartitionLog {
             requestDurable();
             return commitment.whenCommitted(offset, then);
         }
-        return !limits.writeCaching() && flush.whenDurable(offset, then);
+        return flush.whenDurable(required(offset), then);
     }
 
     @Override
