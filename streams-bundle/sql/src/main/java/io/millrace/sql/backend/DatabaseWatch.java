@@ -203,10 +203,7 @@ final class DatabaseWatch implements AutoCloseable {
         String lost = "its table was dropped or replaced";
         if (!format.isKeyed()) {
             return Optional.of(new Problem(
-                    true,
-                    lost,
-                    "empty the table if it exists, run DROP " + diagnosis(sink).subject()
-                            + ", and create the sink again"));
+                    true, lost, "run DROP " + diagnosis(sink).subject() + ", and " + SinkVerifier.RECREATE));
         } else if (rest.connectorStatus(sink.workerName()).state().matches("PAUSED|STOPPED")) {
             return Optional.of(
                     new Problem(true, lost, "run ALTER " + diagnosis(sink).subject() + " RESUME to refill it"));

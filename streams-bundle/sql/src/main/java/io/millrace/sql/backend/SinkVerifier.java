@@ -33,6 +33,10 @@ final class SinkVerifier implements AutoCloseable {
     /** The connector setting that says that others may add rows to the table. */
     static final String SHARED = "millrace.owner.shared.table";
 
+    /** Emptying the table would be no advice: after its input's retention, it can be the only copy of older rows. */
+    static final String RECREATE =
+            "create the sink again with a new table, which gets only the rows that its input still has";
+
     private static final Logger LOG = LoggerFactory.getLogger(SinkVerifier.class);
     /** Comparing a sink takes at most one part in this many of the time. */
     private static final int SHARE = 100;
@@ -122,8 +126,7 @@ final class SinkVerifier implements AutoCloseable {
         RowFormat format = sink.dataflow().output();
         StateSpace space = new StateSpace(resources.node.dataDirectory().resolve("sql/comparison"), HEAP_BYTES);
         try (State state = new State(space, null)) {
-            RowComparison comparison = new RowComparison(state, format.isKeyed());
-            SinkRows rows = new SinkRows(format, comparison);
+            SinkRows rows = new SinkRows(format, new RowComparison(state, format.isKeyed()));
             if (!rows.readTable(SinkDatabase.ofConnector(config, resources::resolve))) {
                 return Optional.empty();
             }
@@ -141,7 +144,7 @@ final class SinkVerifier implements AutoCloseable {
                     }
                 }
             }
-            return Optional.of(new Result(comparison.difference(), rows.narrowedColumn()));
+            return Optional.of(new Result(rows.difference(), rows.narrowedColumn()));
         }
     }
 
@@ -166,7 +169,7 @@ final class SinkVerifier implements AutoCloseable {
             progress.refilledAt = written;
         } else if (!found.reused()) {
             return Optional.of(found.wrong() + " of its rows are missing or changed in its table; "
-                    + (isNew ? "empty the table, and drop the sink and create it again" : "a refill did not help"));
+                    + (isNew ? "correct them, or " + RECREATE : "a refill did not help"));
         }
         if (found.reused() && found.wrong() > 0) {
             return Optional.of(found.wrong() + " of its rows are missing or changed in its table, and a refill would"

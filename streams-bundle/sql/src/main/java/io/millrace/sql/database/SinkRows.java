@@ -57,7 +57,7 @@ public final class SinkRows {
     /** The columns whose type in the table keeps each value as it is, or only rounds it. */
     private final List<Column> compared = new ArrayList<>();
 
-    private NarrowedColumns narrowed = new NarrowedColumns(List.of(), Map.of());
+    private NarrowedColumns narrowed = new NarrowedColumns(List.of(), List.of(), Map.of());
     private boolean comparable;
 
     public SinkRows(RowFormat format, RowComparison comparison) {
@@ -103,8 +103,15 @@ public final class SinkRows {
                 compared.add(new Column(column.name(), SqlType.parse(declared)));
             }
         }
-        narrowed = new NarrowedColumns(format.columns(), types);
-        return key.stream().allMatch(column -> keeps(types, column));
+        narrowed = new NarrowedColumns(format.columns(), key, types);
+        return key.stream().allMatch(column -> keeps(types, column) || differsOnlyInLimits(types, column));
+    }
+
+    private static boolean differsOnlyInLimits(Map<String, String> types, Column column) {
+        String limits = "\\([\\d,]+\\)";
+        return types.getOrDefault(column.name(), "")
+                .replaceFirst(limits, "")
+                .equals(column.type().sqlName().replaceFirst(limits, ""));
     }
 
     private static boolean keeps(Map<String, String> types, Column column) {
@@ -150,6 +157,11 @@ public final class SinkRows {
         } else {
             comparison.written(id, hash(values));
         }
+    }
+
+    /** A table that has changed keys differs for that reason, and a refill would not help. */
+    public RowComparison.Difference difference() {
+        return narrowed.hasChangedKey() ? new RowComparison.Difference(0, 0, false, 0) : comparison.difference();
     }
 
     /** Returns a cause and its fix if a column has been too narrow for one of the records. */

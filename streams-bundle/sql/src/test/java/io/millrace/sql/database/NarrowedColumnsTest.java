@@ -31,10 +31,34 @@ class NarrowedColumnsTest {
         """)
     void aColumnIsReportedOnlyIfAValueLosesAPart(String wanted, String declared, String value, boolean reported) {
         NarrowedColumns columns =
-                new NarrowedColumns(List.of(new Column("v", SqlType.parse(wanted))), Map.of("v", declared));
+                new NarrowedColumns(List.of(new Column("v", SqlType.parse(wanted))), List.of(), Map.of("v", declared));
 
         columns.check(JsonNodeFactory.instance.objectNode().put("v", value));
 
         assertThat(columns.problem().isPresent()).isEqualTo(reported);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        numeric(8,2) | numeric(8,0)                   | 1.20                       | true
+        numeric(8,2) | numeric(8,1)                   | 1.20                       | false
+        numeric      | integer                        | 1.5                        | true
+        timestamptz  | timestamp(0) with time zone    | 2026-01-02 10:00:00.2+00   | true
+        timestamptz  | timestamp(0) with time zone    | 2026-01-02 10:00:01+00     | false
+        timestamp    | timestamp(3) without time zone | 2026-01-02 10:00:00.123    | false
+        timestamp    | timestamp(3) without time zone | 2026-01-02 10:00:00.123001 | true
+        time         | time(1) without time zone      | 10:00:00.25                | true
+        int8         | real                           | 16777216                   | false
+        int8         | real                           | 16777217                   | true
+        int8         | double precision               | 9007199254740993           | true
+        float8       | real                           | Infinity                   | false
+        """)
+    void aKeyColumnMustNotRound(String wanted, String declared, String value, boolean reported) {
+        List<Column> key = List.of(new Column("v", SqlType.parse(wanted)));
+        NarrowedColumns columns = new NarrowedColumns(key, key, Map.of("v", declared));
+
+        columns.check(JsonNodeFactory.instance.objectNode().put("v", value));
+
+        assertThat(columns.hasChangedKey()).isEqualTo(reported);
     }
 }

@@ -215,6 +215,24 @@ class SqlHealthIT {
     }
 
     @Test
+    void aSinkReportsAKeyColumnThatMergesRows() throws Exception {
+        sql.run("CREATE TABLE rates (rate numeric(8,2) PRIMARY KEY, uses int)");
+        sql.run("INSERT INTO rates VALUES (1, 1)");
+        sql.run("CREATE SINK rated FROM rates INTO '" + shop.url("reports") + "'");
+        String query = "SELECT rate::float8, uses FROM rates";
+        shop.reports.await(query, List.of("1|1"));
+
+        shop.reports.run("ALTER TABLE rates ALTER rate TYPE numeric(8,0)");
+        sql.run("INSERT INTO rates VALUES (1.2, 2)");
+        await(this::findings, "sink rated: column rate of its table is numeric(8,0)");
+
+        shop.reports.run("ALTER TABLE rates ALTER rate TYPE numeric(8,2)");
+        shop.reports.await(query, List.of("1.2|2", "1|1"));
+        await(() -> shown("SINKS", "rated"), "|0|0|0|null");
+        sql.run("DROP TABLE rates CASCADE");
+    }
+
+    @Test
     void badRowsAreReportedUntilTheyAreCorrected() throws Exception {
         sql.run("CREATE TABLE sales (units int)");
         sql.run("INSERT INTO sales VALUES (0), (1)");
