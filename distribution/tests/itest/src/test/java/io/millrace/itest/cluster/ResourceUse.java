@@ -62,11 +62,18 @@ final class ResourceUse {
         return new File("/proc/" + node.pid(), directory).list().length;
     }
 
+    /**
+     * Leaves out segments, unless they are deleted. The soak's short ones pile up until compaction is due, which takes
+     * ever longer in a topic with new keys. They count as disk use.
+     */
     private long fileHandles() throws Exception {
         Result listing =
                 Result.of(SecuredCluster.TIMEOUT, List.of("ls", "-l", "/proc/" + node.pid() + "/fd"), Map.of());
         Files.writeString(node.file("files-" + samples.size() + ".txt"), listing.output());
-        return count("fd");
+        return listing.output()
+                .lines()
+                .filter(line -> line.contains(" -> ") && !line.matches(".*/\\d{20}\\.log"))
+                .count();
     }
 
     private long liveHeap() throws Exception {
