@@ -244,9 +244,9 @@ final class SegmentedLog implements PartitionLog {
         return limits.writeCaching() ? cache.storedOffset(offsets.end(), flush.durableOffset()) : flush.durableOffset();
     }
 
-    /** Up to where the log must be on stable storage before the records below the offset are acknowledged. */
-    private long required(long offset) {
-        return limits.writeCaching() ? cache.required(offset) : offset;
+    /** Whether the records below the offset may be acknowledged from the page cache. A later marker does not change that. */
+    private boolean isCached(long offset) {
+        return limits.writeCaching() && storedOffset() >= offset;
     }
 
     @Override
@@ -331,14 +331,14 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public void requestDurable() {
-        if (flush.durableOffset() < required(offsets.end())) {
+        if (!isCached(offsets.end())) {
             flush.request();
         }
     }
 
     @Override
     public void commit() {
-        if (flush.durableOffset() < required(offsets.end())) {
+        if (!isCached(offsets.end())) {
             flush.commit();
         }
     }
@@ -349,8 +349,8 @@ final class SegmentedLog implements PartitionLog {
         if (commitment != null) {
             requestDurable();
             commitment.await(offset);
-        } else {
-            flush.await(required(offset));
+        } else if (!isCached(offset)) {
+            flush.await(offset);
         }
     }
 
@@ -361,7 +361,7 @@ final class SegmentedLog implements PartitionLog {
             requestDurable();
             return commitment.whenCommitted(offset, then);
         }
-        return flush.whenDurable(required(offset), then);
+        return !isCached(offset) && flush.whenDurable(offset, then);
     }
 
     @Override

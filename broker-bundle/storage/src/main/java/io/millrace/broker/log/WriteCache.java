@@ -40,11 +40,6 @@ final class WriteCache {
         syncUntil = end;
     }
 
-    /** Returns how much must be on stable storage before the records below {@code offset} are acknowledged. */
-    long required(long offset) {
-        return Math.min(offset, syncUntil);
-    }
-
     /** Returns the offset below which records may be acknowledged. */
     long storedOffset(long end, long durable) {
         return durable >= syncUntil ? end : Math.min(end, Math.max(durable, syncFrom));

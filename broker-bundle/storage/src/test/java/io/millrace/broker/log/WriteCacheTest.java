@@ -55,6 +55,7 @@ class WriteCacheTest {
 
         log.append(Batches.marker(7, ControlRecordType.ABORT), Origin.COORDINATOR, 0, true);
         assertThat(log.storedOffset()).isEqualTo(2);
+        assertThat(log.whenDurable(2, () -> {})).isFalse();
         log.awaitDurable(3);
         assertThat(log.flush().durableOffset()).isEqualTo(3);
 
@@ -115,8 +116,7 @@ class WriteCacheTest {
             }
             Long unsynced = markers.ceiling(durable);
             assertThat(cache.storedOffset(end, durable)).isBetween(stored, unsynced == null ? end : unsynced);
-            assertThat(cache.storedOffset(end, Math.max(durable, cache.required(end))))
-                    .isEqualTo(end);
+            assertThat(cache.storedOffset(end, end)).isEqualTo(end);
             stored = cache.storedOffset(end, durable);
         }
     }
