@@ -21,6 +21,17 @@ select 1, 'a', null, true, 1::int8, 1.5::real, 'a'::varchar, date '2024-01-01', 
 select interval '-32767 days +2147482397:03:00', interval '-2562047788:00:54.775807', interval 'PT2147482397H', interval 'PT9000000000000S'
 select interval '2562047788:00:54.775808'
 select interval '99999999999:00'
+select interval '1 day' * -2147483648, interval '1 mon' * -2147483648, interval '-2147483648 days' / 1, interval '1 us' * -9223372036854775808
+select interval '-2147483648 mons -2147483648 days' - interval '-2147483648 mons -2147483648 days', interval '-1 us' - interval '1 us' * -9223372036854775808
+select interval '0' - interval '-2147483648 days'
+select date_bin('2562047788:00:54.775807', timestamp '2024-10-27 02:30', timestamp '2000-01-01')
+select date_bin('106751991 days 5 hours', timestamp '2024-10-27 02:30', timestamp '2000-01-01')
+select power(sqrt(1e3), -2), power(sqrt(1e3), 2), power(sqrt(10.0), 4), power(sqrt(0.1), 2), power(0.99999999999999999999, 3), power(0.001, -2)
+select interval '1 day' * 2147483648
+select interval '1 day' * -2147483648.5
+select interval '1 us' * 9223372036854775808
+select make_interval(0, 0, 0, 0, 0, 0, -9223372036854.775808)
+select make_interval(0, 0, 0, 0, 0, 0, 9223372036854.775808)
 select case when true then 1 end, case when true then 1 else id end, coalesce(1), nullif(1, 2), array[1], tags[1], exists(select), (select id), (select 1 x), trim(name), extract(year from at), at at time zone 'UTC', position('n' in name) from p where id = 1
 select 1 "Mixed Case", 2 as select, 3 value, 4 as Ä, 5 as year, 6 source
 values (1, 'a'), (2.5, null) order by 1 desc

@@ -104,7 +104,7 @@ final class DateTimeFunctions {
 
     private static void intervals(Routines routines) {
         routines.binary("+(interval,interval) interval", Interval::plus);
-        routines.binary("-(interval,interval) interval", (Interval a, Interval b) -> a.plus(b.negate()));
+        routines.binary("-(interval,interval) interval", (Interval a, Interval b) -> a.minus(b));
         routines.unary("-(interval) interval", Interval::negate);
         commutative(
                 routines,
@@ -225,14 +225,16 @@ final class DateTimeFunctions {
             throw SqlState.FEATURE_NOT_SUPPORTED.error(
                     "timestamps cannot be binned into intervals containing months or years");
         }
-        if (Math.abs(stride.days() * (double) DateTimes.DAY + (double) stride.micros()) > 0x1p62) {
+        try {
+            long length = Math.addExact(Math.multiplyExact(DateTimes.DAY, stride.days()), stride.micros());
+            if (length <= 0) {
+                throw SqlState.DATETIME_FIELD_OVERFLOW.error("stride must be greater than zero");
+            }
+            return DateTimes.checkTimestamp(
+                    Math.subtractExact(time, Math.floorMod(time - DateTimes.finite(origin), length)));
+        } catch (ArithmeticException e) {
             throw Interval.outOfRange();
         }
-        long length = stride.days() * DateTimes.DAY + stride.micros();
-        if (length <= 0) {
-            throw SqlState.DATETIME_FIELD_OVERFLOW.error("stride must be greater than zero");
-        }
-        return DateTimes.checkTimestamp(time - Math.floorMod(time - DateTimes.finite(origin), length));
     }
 
     /** Rounds relative to PostgreSQL's epoch, as it does. */

@@ -114,7 +114,7 @@ final class ListAccumulator implements Accumulator {
         }
         Object upper = rows.get((int) position + 1)[1];
         return lower instanceof Interval start
-                ? start.plus(((Interval) upper).plus(start.negate()).scale(field -> field * share))
+                ? start.plus(((Interval) upper).minus(start).scale(field -> field * share))
                 : (Object) ((Double) lower + share * ((Double) upper - (Double) lower));
     }
 

@@ -97,7 +97,7 @@ final class NumericMath {
         if (base.signum() == 0) {
             return BigDecimal.valueOf(exponent.signum() == 0 ? 1 : 0).setScale(scale(0, integral ? operandScale : 0));
         }
-        double magnitude = exponent.doubleValue() * log10(base.abs());
+        double magnitude = exponent.doubleValue() * (integral ? leadingLog10(base.abs()) : log10(base.abs()));
         if (!(Math.abs(magnitude) < MAX_SCALE) || whole.precision() > 8) {
             throw SqlException.unsupported("a numeric power of this size");
         }
@@ -128,6 +128,16 @@ final class NumericMath {
 
     private static double log10(BigDecimal value) {
         return StrictMath.log10(value.scaleByPowerOfTen(-magnitude(value)).doubleValue()) + magnitude(value);
+    }
+
+    /**
+     * PostgreSQL's estimate for an integer power, from the first four digits of base 10,000. Its rounding decides the scale
+     * of a result that is close to a power of ten.
+     */
+    private static double leadingLog10(BigDecimal value) {
+        int first = Math.floorDiv(magnitude(value), 4);
+        int last = Math.max(first - 3, Math.floorDiv(-value.stripTrailingZeros().scale(), 4));
+        return StrictMath.log10((double) value.scaleByPowerOfTen(-4 * last).longValue()) + 4 * last;
     }
 
     /** Estimates the magnitude of a natural logarithm. */

@@ -33,15 +33,11 @@ final class Periods {
     }
 
     private static Interval interval(Arguments in) {
-        double micros = Math.rint(in.real(6) * DateTimes.SECOND);
-        if (!(Math.abs(micros) < 0x1p63)) {
-            throw Interval.outOfRange();
-        }
         return Interval.of(
                         in.integer(0) * 12 + in.integer(1),
                         in.integer(2) * 7 + in.integer(3),
                         in.integer(4) * DateTimes.HOUR + in.integer(5) * DateTimes.MINUTE)
-                .plus(new Interval(0, 0, (long) micros));
+                .plus(Interval.ofSeconds(in.real(6)));
     }
 
     /** A period has its start but not its end, unless the two are equal. */

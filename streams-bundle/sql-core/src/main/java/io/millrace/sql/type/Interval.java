@@ -15,6 +15,21 @@ public record Interval(int months, int days, long micros) implements Comparable<
         return new Interval((int) months, (int) days, micros);
     }
 
+    /** Creates an interval of time alone, rounded to microseconds, or fails with an SQL error if it is too large. */
+    public static Interval ofSeconds(double seconds) {
+        double micros = Math.rint(seconds * DateTimes.SECOND);
+        if (!fits(micros, Long.SIZE)) {
+            throw outOfRange();
+        }
+        return new Interval(0, 0, (long) micros);
+    }
+
+    /** Returns whether the value is in the range of a signed integer of that many bits. NaN is not. */
+    private static boolean fits(double value, int bits) {
+        double limit = Math.scalb(1.0, bits - 1);
+        return value >= -limit && value < limit;
+    }
+
     public static SqlException outOfRange() {
         return SqlState.DATETIME_FIELD_OVERFLOW.error("interval out of range");
     }
@@ -25,6 +40,15 @@ public record Interval(int months, int days, long micros) implements Comparable<
             throw outOfRange();
         }
         return of((long) months + other.months, (long) days + other.days, sum);
+    }
+
+    /** Unlike adding the negation, this works for a field's smallest value too. */
+    public Interval minus(Interval other) {
+        try {
+            return of((long) months - other.months, (long) days - other.days, Math.subtractExact(micros, other.micros));
+        } catch (ArithmeticException e) {
+            throw outOfRange();
+        }
     }
 
     public Interval negate() {
@@ -38,14 +62,14 @@ public record Interval(int months, int days, long micros) implements Comparable<
     public Interval scale(DoubleUnaryOperator operation) {
         double exactMonths = operation.applyAsDouble(months);
         double exactDays = operation.applyAsDouble(days);
-        if (!(Math.abs(exactMonths) < 0x1p31 && Math.abs(exactDays) < 0x1p31)) {
+        if (!fits(exactMonths, Integer.SIZE) || !fits(exactDays, Integer.SIZE)) {
             throw overflow(operation);
         }
         double spareDays = toMicroPrecision((exactMonths - (int) exactMonths) * 30);
         double spareSeconds = toMicroPrecision((exactDays - (int) exactDays + spareDays - (int) spareDays) * 86_400);
         int carried = (int) (spareSeconds / 86_400);
         double time = Math.rint(operation.applyAsDouble((double) micros) + (spareSeconds - carried * 86_400.0) * 1e6);
-        if (!(Math.abs(time) < 0x1p63)) {
+        if (!fits(time, Long.SIZE)) {
             throw overflow(operation);
         }
         return of((long) exactMonths, (long) exactDays + carried + (long) spareDays, (long) time);
