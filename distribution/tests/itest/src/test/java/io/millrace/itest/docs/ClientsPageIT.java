@@ -122,7 +122,8 @@ class ClientsPageIT {
     private static List<PageBlock> section(String heading) throws IOException {
         String page = Files.readString(PageFixtures.PROJECT.resolve("docs/start/clients.md"));
         int start = page.indexOf("\n## " + heading + "\n");
-        return PageBlock.of(page.substring(start, page.indexOf("\n## ", start + 1)));
+        int next = page.indexOf("\n## ", start + 1);
+        return PageBlock.of(page.substring(start, next < 0 ? page.length() : next));
     }
 
     private static String fenced(PageBlock block) {
