@@ -18,8 +18,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Compares the target's log with the source's, record by record. Of an uncompacted topic it reads only the end, back to
- * a long run of equal records. A compacted topic is read whole: either side may lack a record, but only if a later one
- * supersedes it. Has no threads, clocks or I/O of its own.
+ * a long run of equal records. A compacted topic is read whole: either side may lack a record, but only if a later
+ * committed one supersedes it. Has no threads, clocks or I/O of its own.
  */
 final class LogComparison {
 
@@ -89,10 +89,26 @@ final class LogComparison {
                         openSince.values().stream().mapToLong(Long::longValue))
                 .min()
                 .orElseThrow();
-        long truncateTo = Math.min(lostFrom, scan.sourceOnly);
+        long truncateTo = beforeAbortedTransactions(Math.min(lostFrom, scan.sourceOnly));
         long start = target.startOffset();
         return new Alignment(
                 truncateTo <= floor ? 0 : truncateTo, scan.agreedBytes == 0 ? start : Math.max(lostFrom, floor));
+    }
+
+    /**
+     * Moves a truncation point back until it cuts no abort marker off its records. A compacted source may have removed
+     * those records and then lost the marker, and the producer's next commit would then expose them here.
+     */
+    private long beforeAbortedTransactions(long offset) {
+        long point = offset;
+        while (compacted && point > floor) {
+            long first = firstAborted(target, point);
+            if (first >= point) {
+                break;
+            }
+            point = first;
+        }
+        return point;
     }
 
     /** Passes on the target's records that a consumer could read, and that it cannot read at the source. */
@@ -256,7 +272,7 @@ final class LogComparison {
         }
 
         private void supersede(Entry entry) {
-            if (keyBytes > 0 && entry.isVisible() && entry.record().hasKey()) {
+            if (keyBytes > 0 && entry.isCommitted() && entry.record().hasKey()) {
                 forget(entry.record().key(), targetKeys);
                 forget(entry.record().key(), sourceKeys);
             }

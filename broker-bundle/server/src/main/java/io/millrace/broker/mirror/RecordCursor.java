@@ -42,6 +42,11 @@ final class RecordCursor {
             return !aborted && !batch.isControlBatch();
         }
 
+        /** Unlike a record that is only visible, this one cannot be aborted any more. */
+        boolean isCommitted() {
+            return isVisible() && (stable || !batch.isTransactional());
+        }
+
         boolean matches(Entry other) {
             return offset() == other.offset()
                     && batch.baseOffset() == other.batch.baseOffset()

@@ -124,11 +124,18 @@ class MirrorSimulationTest {
             } else if (choice == 70 && !compacted) {
                 source.deleteBefore(random.nextLong(source.endOffset() + 1));
             } else if (choice == 71 && truncates) {
-                source.truncateTo(Math.max(source.startOffset(), source.endOffset() - random.nextInt(30)));
+                truncate(Math.max(source.startOffset(), source.endOffset() - random.nextInt(30)));
+            }
+            committed.addAll(source.committed());
+        }
+
+        /** A mirror cannot notice that the source lost a marker which it had compacted past and which was never copied. */
+        private void truncate(long offset) {
+            if (!source.cutsOffCleanedMarker(offset, target.endOffset())) {
+                source.truncateTo(offset);
                 wasTruncated = true;
                 disconnect();
             }
-            committed.addAll(source.committed());
         }
 
         private void write() {
@@ -251,27 +258,11 @@ class MirrorSimulationTest {
         }
 
         private LogComparison comparison() {
-            RecordCursor.Log translated = new RecordCursor.Log() {
-                @Override
-                public long startOffset() {
-                    return source.startOffset();
-                }
-
-                @Override
-                public long endOffset() {
-                    return source.endOffset();
-                }
-
-                @Override
-                public RecordCursor.Chunk read(long offset) {
-                    return source.read(offset, MASK);
-                }
-            };
             return new LogComparison(
                     target,
                     target.endOffset(),
                     target.open(),
-                    translated,
+                    source.asSource(MASK),
                     compacted,
                     new LogComparison.Limits(100, 1_500));
         }

@@ -28,10 +28,10 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 final class ModelLog implements RecordCursor.Log {
 
     /** @param value null for a tombstone */
-    record Row(long offset, String key, String value) {
+    record Row(long offset, long time, String key, String value) {
 
         static Row of(Record record) {
-            return new Row(record.offset(), text(record.key()), text(record.value()));
+            return new Row(record.offset(), record.timestamp(), text(record.key()), text(record.value()));
         }
 
         private static String text(ByteBuffer bytes) {
@@ -96,6 +96,9 @@ final class ModelLog implements RecordCursor.Log {
     /** When compaction first saw that a tombstone or a marker may go. */
     private final Map<Long, Long> obsoleteSince = new HashMap<>();
 
+    /** The first offset of each transaction that compaction has passed, by the offset of its marker. */
+    private final TreeMap<Long, Long> cleanedTransactions = new TreeMap<>();
+
     private long start;
     private long end;
 
@@ -112,7 +115,7 @@ final class ModelLog implements RecordCursor.Log {
     void write(long producer, long time, List<String> keys, List<String> values) {
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            rows.add(new Row(end + i, keys.get(i), values.get(i)));
+            rows.add(new Row(end + i, time, keys.get(i), values.get(i)));
         }
         add(new Batch(end, end + rows.size() - 1, producer, time, null, rows));
     }
@@ -153,6 +156,13 @@ final class ModelLog implements RecordCursor.Log {
         obsoleteSince.keySet().removeIf(at -> at >= offset);
         end = batches.isEmpty() ? 0 : batches.getLast().last + 1;
         start = Math.min(start, end);
+        cleanedTransactions.tailMap(end).clear();
+    }
+
+    /** Returns whether a truncation would split a compacted transaction whose marker is at or after the second offset. */
+    boolean cutsOffCleanedMarker(long truncateTo, long markersFrom) {
+        return cleanedTransactions.tailMap(Math.max(truncateTo, markersFrom)).values().stream()
+                .anyMatch(first -> first < truncateTo);
     }
 
     private List<Transaction> transactions() {
@@ -229,6 +239,9 @@ final class ModelLog implements RecordCursor.Log {
         batches.forEach(batch -> lastOfProducer.put(batch.producer, batch));
         for (Transaction done : transactions()) {
             Batch marker = done.marker;
+            if (marker != null && !done.batches.isEmpty() && done.batches.getFirst().base < limit) {
+                cleanedTransactions.putIfAbsent(marker.base, done.batches.getFirst().base);
+            }
             if (done.batches.isEmpty() && marker.base < limit && hasExpired(marker.base, now, deleteRetentionMs)) {
                 int index = batches.indexOf(marker);
                 batches.remove(index);
@@ -278,16 +291,45 @@ final class ModelLog implements RecordCursor.Log {
 
     @Override
     public RecordCursor.Chunk read(long offset) {
-        return read(offset, 0);
+        return new RecordCursor.Chunk(SourceBatches.translate(fetch(offset, 5), 0), abortedFrom(offset, 0), true);
     }
 
-    RecordCursor.Chunk read(long offset, long mask) {
-        List<AbortedTransaction> aborted = aborted().stream()
+    /** Returns a view like {@link SourceLog}, which learns of aborts only below the last stable offset. */
+    RecordCursor.Log asSource(long mask) {
+        return new RecordCursor.Log() {
+            @Override
+            public long startOffset() {
+                return start;
+            }
+
+            @Override
+            public long endOffset() {
+                return end;
+            }
+
+            @Override
+            public RecordCursor.Chunk read(long offset) {
+                return readAsSource(offset, mask);
+            }
+        };
+    }
+
+    private RecordCursor.Chunk readAsSource(long offset, long mask) {
+        long stableOffset = lastStableOffset();
+        int stable = (int) batches.stream()
+                .filter(batch -> batch.last >= offset && batch.last < stableOffset)
+                .limit(5)
+                .count();
+        MemoryRecords records = SourceBatches.translate(fetch(offset, stable > 0 ? stable : 5), mask);
+        return new RecordCursor.Chunk(records, stable > 0 ? abortedFrom(offset, mask) : List.of(), stable > 0);
+    }
+
+    private List<AbortedTransaction> abortedFrom(long offset, long mask) {
+        return aborted().stream()
                 .filter(it -> it.marker.base >= offset)
                 .map(it -> new AbortedTransaction()
                         .setProducerId(it.producer ^ mask)
                         .setFirstOffset(it.batches.getFirst().base))
                 .toList();
-        return new RecordCursor.Chunk(SourceBatches.translate(fetch(offset, 5), mask), aborted, true);
     }
 }
