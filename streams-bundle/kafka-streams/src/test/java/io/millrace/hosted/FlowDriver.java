@@ -1,5 +1,7 @@
 package io.millrace.hosted;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.hosted.store.HeapBudget;
 import io.millrace.hosted.task.Failure;
@@ -64,6 +66,10 @@ final class FlowDriver implements AutoCloseable {
         }
     };
     private final DriverCheckpoints checkpoints = new DriverCheckpoints();
+    private final TestDriverOrder order = new TestDriverOrder();
+    /** The appends that {@link #order} does not know yet. */
+    private final List<Sent> appended = new ArrayList<>();
+
     private Tasks attempt;
 
     private record Sent(TopicPartition to, SimpleRecord record) {}
@@ -173,8 +179,9 @@ final class FlowDriver implements AutoCloseable {
                     deliveredOffsets.put(topicPartition, positions.getOrDefault(topicPartition, 0L));
                     input.start(
                             positions.getOrDefault(topicPartition, 0L),
-                            () -> deliveredOffsets.get(topicPartition)
-                                    >= log(topicPartition).size(),
+                            () -> order.peek() != null
+                                    || deliveredOffsets.get(topicPartition)
+                                            >= log(topicPartition).size(),
                             () -> log(topicPartition).size(),
                             () -> true);
                 }
@@ -214,10 +221,49 @@ final class FlowDriver implements AutoCloseable {
 
     /** Appends a record to an input topic. */
     void feed(String topic, byte[] key, byte[] value, long timestamp, Header... headers) {
-        log(partitionFor(topic, Output.BY_KEY, key)).add(new SimpleRecord(timestamp, key, value, headers));
+        append(new Sent(partitionFor(topic, Output.BY_KEY, key), new SimpleRecord(timestamp, key, value, headers)));
     }
 
-    /** Processes all input in timestamp order and commits after each record, like Kafka's TopologyTestDriver. */
+    private void append(Sent sent) {
+        log(sent.to()).add(sent.record());
+        appended.add(sent);
+    }
+
+    /** Like {@link #drain}, but takes equal timestamps in the order of Kafka's TopologyTestDriver. Use only one of the two. */
+    void drainInTestDriverOrder() {
+        while (true) {
+            appended.stream()
+                    .filter(sent -> deliveredOffsets.containsKey(sent.to()))
+                    .forEach(sent -> order.add(sent.to(), sent.record().timestamp()));
+            appended.clear();
+            if (order.peek() == null) {
+                return;
+            }
+            try {
+                processNextOf(order.peek());
+                commit();
+                order.remove();
+            } catch (AnotherLifeException e) {
+                crash();
+            }
+        }
+    }
+
+    private void processNextOf(TopicPartition partition) {
+        long offset = deliveredOffsets.get(partition);
+        deliveredOffsets.put(partition, offset + 1);
+        for (Task task : tasks) {
+            for (InputPartition input : task.inputs()) {
+                if (partition.equals(new TopicPartition(input.topic(), input.partition()))) {
+                    Record next = records(partition, offset).iterator().next();
+                    input.add(new Chunk(List.of(next).iterator(), offset + 1));
+                    assertThat(task.process(1)).as("records processed").isEqualTo(1);
+                }
+            }
+        }
+    }
+
+    /** Processes all input in timestamp order and commits after each record. The first of equal timestamps wins. */
     void drain() {
         while (true) {
             deliver();
@@ -271,7 +317,7 @@ final class FlowDriver implements AutoCloseable {
     /** Commits the output, the state changes and the input offsets atomically. */
     void commit() {
         tasks.forEach(Task::flush);
-        uncommitted.forEach(sent -> log(sent.to()).add(sent.record()));
+        uncommitted.forEach(this::append);
         uncommitted.clear();
         for (Task task : tasks) {
             for (InputPartition input : task.inputs()) {

@@ -220,11 +220,11 @@ class KafkaStreamsOracleTest {
 
     private static void drainAndRestartOnFailure(FlowDriver driver) {
         try {
-            driver.drain();
+            driver.drainInTestDriverOrder();
         } catch (RecordException e) {
             assertThat(e).hasMessageContaining(RandomProgram.TRANSIENT_FAILURE);
             driver.crash();
-            driver.drain();
+            driver.drainInTestDriverOrder();
         }
     }
 
