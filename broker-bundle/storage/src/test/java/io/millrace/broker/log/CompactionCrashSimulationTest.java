@@ -34,7 +34,7 @@ class CompactionCrashSimulationTest {
     void whateverACrashLeavesTheTableIsTheOneThatWasWritten() throws Exception {
         long first = Seed.get();
         int crashes = 0;
-        for (long seed = first; seed < first + RUNS; seed++) {
+        for (long seed = first; seed < first + RUNS || (crashes <= 2 * RUNS && seed < first + 4 * RUNS); seed++) {
             try (Run run = new Run(seed, folder.resolve("run-" + seed))) {
                 crashes += run.go();
             } catch (Exception | AssertionError failed) {

@@ -99,7 +99,7 @@ final class ClockRound {
         cluster.transactional = transactional;
         cluster.onResult = this::check;
         createViews(partitions);
-        long latest = 0;
+        long latest = cluster.now();
         for (int transaction = 0; transaction < 24; transaction++) {
             changes.apply(transaction == 0 ? 40 : random.nextInt(6));
             cluster.run(0.02, random.nextInt(20));
