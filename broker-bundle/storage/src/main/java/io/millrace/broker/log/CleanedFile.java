@@ -22,20 +22,16 @@ final class CleanedFile implements CleanedSegment {
 
     private final SegmentedLog log;
     private final long baseOffset;
-    private final int indexIntervalBytes;
     private final SegmentSwap swap;
-    private final GrowingIndex index = new GrowingIndex();
+    private final IndexBuilder index;
     private final List<Entry> aborted = new ArrayList<>();
     private final FileRecords file;
-    private long maxTimestamp = -1;
-    private int offsetOfMaxTimestamp;
-    private int bytesSinceEntry;
     private boolean ended;
 
     private CleanedFile(SegmentedLog log, long baseOffset, SegmentSwap swap, FileRecords file) {
         this.log = log;
         this.baseOffset = baseOffset;
-        this.indexIntervalBytes = log.limits().indexIntervalBytes();
+        this.index = new IndexBuilder(baseOffset, log.limits().indexIntervalBytes());
         this.swap = swap;
         this.file = file;
     }
@@ -57,18 +53,8 @@ final class CleanedFile implements CleanedSegment {
         int position = file.sizeInBytes();
         file.append(batches);
         for (RecordBatch batch : batches.batches()) {
-            int relative = (int) (batch.lastOffset() - baseOffset);
-            if (batch.maxTimestamp() > maxTimestamp) {
-                maxTimestamp = batch.maxTimestamp();
-                offsetOfMaxTimestamp = relative;
-            }
-            if (bytesSinceEntry > indexIntervalBytes) {
-                index.add(relative, position);
-                index.addTime(maxTimestamp, offsetOfMaxTimestamp);
-                bytesSinceEntry = 0;
-            }
+            index.add(batch, position);
             position += batch.sizeInBytes();
-            bytesSinceEntry += batch.sizeInBytes();
         }
     }
 
@@ -110,8 +96,7 @@ final class CleanedFile implements CleanedSegment {
     }
 
     private void writeIndexes() throws IOException {
-        index.addTime(maxTimestamp, offsetOfMaxTimestamp);
-        index.store(swap.cleaned(".index"), swap.cleaned(".timeindex"));
+        index.build().store(swap.cleaned(".index"), swap.cleaned(".timeindex"));
         Files.write(swap.cleaned(".txnindex"), new byte[0]);
         AbortedTransactions transactions = new AbortedTransactions(swap.cleaned(".txnindex"));
         for (Entry entry : aborted) {

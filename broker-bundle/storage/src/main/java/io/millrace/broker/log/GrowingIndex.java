@@ -1,5 +1,6 @@
 package io.millrace.broker.log;
 
+import io.millrace.broker.log.file.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -95,22 +96,37 @@ final class GrowingIndex implements SparseIndex {
     synchronized void store(Path offsetIndex, Path timeIndex) throws IOException {
         Offsets offsets = entries;
         Times timed = times;
-        ByteBuffer one = ByteBuffer.allocate((offsets.count - storedEntries) * OFFSET_ENTRY);
-        for (int i = storedEntries; i < offsets.count; i++) {
-            one.putInt(offsets.offsets[i]).putInt(offsets.positions[i]);
-        }
-        ByteBuffer two = ByteBuffer.allocate((timed.count - storedTimes) * TIME_ENTRY);
-        for (int i = storedTimes; i < timed.count; i++) {
-            two.putLong(timed.times[i]).putInt(timed.offsets[i]);
-        }
         int entriesBefore = storedEntries;
         int timesBefore = storedTimes;
         storedEntries = 0;
         storedTimes = 0;
-        write(offsetIndex, one.flip(), (long) entriesBefore * OFFSET_ENTRY);
-        write(timeIndex, two.flip(), (long) timesBefore * TIME_ENTRY);
+        // The time index goes first: recovery reads no timestamps before the last entry of the offset index.
+        write(timeIndex, encode(timed, timesBefore), (long) timesBefore * TIME_ENTRY);
+        write(offsetIndex, encode(offsets, entriesBefore), (long) entriesBefore * OFFSET_ENTRY);
         storedEntries = offsets.count;
         storedTimes = timed.count;
+    }
+
+    /** Like {@link #store}, for files that the next start trusts: a crash leaves each of them whole or as it was. */
+    synchronized void replace(Path offsetIndex, Path timeIndex) throws IOException {
+        DurableFile.replace(timeIndex, encode(times, 0));
+        DurableFile.replace(offsetIndex, encode(entries, 0));
+    }
+
+    private static ByteBuffer encode(Offsets offsets, int from) {
+        ByteBuffer bytes = ByteBuffer.allocate((offsets.count - from) * OFFSET_ENTRY);
+        for (int i = from; i < offsets.count; i++) {
+            bytes.putInt(offsets.offsets[i]).putInt(offsets.positions[i]);
+        }
+        return bytes.flip();
+    }
+
+    private static ByteBuffer encode(Times timed, int from) {
+        ByteBuffer bytes = ByteBuffer.allocate((timed.count - from) * TIME_ENTRY);
+        for (int i = from; i < timed.count; i++) {
+            bytes.putLong(timed.times[i]).putInt(timed.offsets[i]);
+        }
+        return bytes.flip();
     }
 
     private static void write(Path file, ByteBuffer content, long position) throws IOException {
@@ -118,11 +134,12 @@ final class GrowingIndex implements SparseIndex {
             return;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.truncate(position);
             long at = position;
             while (content.hasRemaining()) {
                 at += channel.write(content, at);
             }
+            // Only now, so that a crash does not lose the entries that are written again.
+            channel.truncate(at);
             channel.force(true);
         }
     }

@@ -74,7 +74,7 @@ final class SegmentIndex {
         if (known != null && (!(known instanceof StoredIndex stored) || stored.isOrdered())) {
             growing.copy(known, until - baseOffset, Integer.MAX_VALUE);
             position = growing.entries() == 0 ? 0 : growing.position(growing.entries() - 1);
-            if (position > 0 && !beginsBatch(position, growing.offset(growing.entries() - 1))) {
+            if (position > 0 && (growing.timeEntries() == 0 || !beginsBatch(position, growing.offset(growing.entries() - 1)))) {
                 growing = new GrowingIndex();
                 position = 0;
             }
@@ -137,9 +137,9 @@ final class SegmentIndex {
         }
         GrowingIndex complete = new GrowingIndex();
         complete.copy(stored, Long.MAX_VALUE, Integer.MAX_VALUE);
-        maxTimestamp = complete.lastTime();
+        long greatest = complete.lastTime();
         offsetOfMaxTimestamp = complete.timeEntries() == 0 ? 0 : complete.timeOffset(complete.timeEntries() - 1);
-        int from = complete.entries() == 0 ? 0 : complete.position(complete.entries() - 1);
+        int from = complete.entries() == 0 || complete.timeEntries() == 0 ? 0 : complete.position(complete.entries() - 1);
         bytesSinceEntry = 0;
         endsAsItShould = false;
         try {
@@ -147,8 +147,8 @@ final class SegmentIndex {
             FileRecords open = file.open();
             for (FileChannelRecordBatch batch : open.batchesFrom(from)) {
                 BatchSearch.checkOrder(open.file(), batch, next);
-                if (batch.maxTimestamp() > maxTimestamp) {
-                    maxTimestamp = batch.maxTimestamp();
+                if (batch.maxTimestamp() > greatest) {
+                    greatest = batch.maxTimestamp();
                     offsetOfMaxTimestamp = (int) (batch.lastOffset() - baseOffset);
                 }
                 bytesSinceEntry += batch.sizeInBytes();
@@ -156,8 +156,10 @@ final class SegmentIndex {
             }
             endsAsItShould = next == file.endOffset() && from + bytesSinceEntry == file.bytes();
         } catch (KafkaException | IllegalArgumentException damaged) {
+            ReadFailure.throwUnlessDamage(file.log(), damaged);
             LOG.debug("{}: damaged at its end", file, damaged);
         }
+        maxTimestamp = greatest;
         index = complete;
         return complete;
     }
@@ -192,9 +194,7 @@ final class SegmentIndex {
     }
 
     private synchronized GrowingIndex rebuild() {
-        GrowingIndex rebuilt = new GrowingIndex();
-        maxTimestamp = -1;
-        bytesSinceEntry = 0;
+        IndexBuilder builder = new IndexBuilder(baseOffset, REBUILT_INTERVAL);
         SparseIndex before = index;
         boolean whole = true;
         long expected = baseOffset;
@@ -207,31 +207,43 @@ final class SegmentIndex {
                     if (!file.isPinned() && batch.nextOffset() > file.endOffset()) {
                         throw new CorruptRecordException(file + ": the batch at byte " + batch.position() + " has offsets of later segments");
                     }
-                    add(rebuilt, batch, batch.position(), REBUILT_INTERVAL);
+                    builder.add(batch, batch.position());
                     expected = batch.nextOffset();
                     end = batch.position() + batch.sizeInBytes();
                 }
                 from = -1;
             } catch (KafkaException | IllegalArgumentException damaged) {
+                throwUnlessDamage(damaged);
                 // Who reads up to there is told then.
                 LOG.error("{} is damaged: {}", file, damaged.getMessage());
                 whole = false;
                 from = behindDamage(before, Math.max(from, end), expected);
                 // Nobody gets there by walking.
-                bytesSinceEntry = REBUILT_INTERVAL + 1;
+                builder.requireEntry();
             }
         }
+        GrowingIndex rebuilt = builder.build();
+        offsetOfMaxTimestamp = rebuilt.timeEntries() == 0 ? 0 : rebuilt.timeOffset(rebuilt.timeEntries() - 1);
+        maxTimestamp = rebuilt.lastTime();
+        bytesSinceEntry = rebuilt.entries() == 0 ? end : end - rebuilt.position(rebuilt.entries() - 1);
         index = rebuilt;
         if (!file.isPinned()) {
             endsAsItShould = whole && expected == file.endOffset() && end == file.bytes();
-            rebuilt.addTime(maxTimestamp, offsetOfMaxTimestamp);
             try {
-                rebuilt.store(file.path(".index"), file.path(".timeindex"));
+                rebuilt.replace(file.path(".index"), file.path(".timeindex"));
             } catch (IOException e) {
                 LOG.warn("{}: its rebuilt index cannot be stored and stays in memory: {}", file, e.toString());
             }
         }
         return rebuilt;
+    }
+
+    private void throwUnlessDamage(RuntimeException failure) {
+        try {
+            ReadFailure.throwUnlessDamage(file.log(), failure);
+        } catch (IOException e) {
+            throw new KafkaStorageException(e.getMessage(), e);
+        }
     }
 
     /** @return where the first batch after the damage begins that the index knew and that is there; negative if it knew none */
@@ -333,8 +345,8 @@ final class SegmentIndex {
         }
     }
 
-    /** Loads what it says, for those who look when the files are another segment's. */
-    void detach() {
+    /** Loads what it says, for those who look when the files are another segment's. Waits for a rebuild, which would overwrite those. */
+    synchronized void detach() {
         lookup();
     }
 
@@ -353,7 +365,12 @@ final class SegmentIndex {
     private long lookUpMaxTimestamp() {
         try {
             long last = index == null ? StoredIndex.lastTime(file.path(".timeindex")) : -1;
-            return last >= 0 || file.bytes() == 0 ? last : lookup().lastTime();
+            if (last >= 0 || file.bytes() == 0) {
+                return last;
+            }
+            SparseIndex known = lookup();
+            // An empty time index does not prove that no batch has a timestamp.
+            return known instanceof StoredIndex && known.timeEntries() == 0 ? BatchTimestamps.greatest(file) : known.lastTime();
         } catch (IOException e) {
             throw new KafkaStorageException(file + ": its time index cannot be read: " + e.getMessage(), e);
         }

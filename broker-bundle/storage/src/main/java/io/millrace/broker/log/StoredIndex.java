@@ -44,7 +44,7 @@ final class StoredIndex implements SparseIndex {
         try (FileChannel channel = FileChannel.open(timeIndex, StandardOpenOption.READ)) {
             long last = channel.size() - TIME_ENTRY;
             ByteBuffer entry = ByteBuffer.allocate(TIME_ENTRY);
-            if (last < 0 || channel.read(entry, last) < TIME_ENTRY || entry.getInt(8) == 0) {
+            if (last < 0 || last % TIME_ENTRY != 0 || channel.read(entry, last) < TIME_ENTRY || entry.getInt(8) == 0) {
                 return -1;
             }
             return entry.getLong(0);
