@@ -6,12 +6,13 @@ import io.millrace.broker.mirror.MirrorPartition.Stop;
 import io.millrace.broker.mirror.RecordCursor.Entry;
 import io.millrace.broker.mirror.RecordCursor.Log;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
@@ -37,8 +38,16 @@ final class LogComparison {
     /**
      * @param truncateTo the log equals the source's up to here; 0 if nothing of it can be kept
      * @param lostFrom the first offset that may hold a record which the source lacks
+     * @param agreed both sides have the same records before this offset
+     * @param undecided by producer, the first offset of a committed transaction whose marker the source lacks, and
+     *     whose outcome there is not known
      */
-    record Alignment(long truncateTo, long lostFrom) {}
+    record Alignment(long truncateTo, long lostFrom, long agreed, Map<Long, Long> undecided) {
+
+        private boolean sharesMarkerOf(Entry entry) {
+            return entry.offset() < undecided.getOrDefault(entry.batch().producerId(), agreed);
+        }
+    }
 
     private final Log target;
     private final Log source;
@@ -84,15 +93,20 @@ final class LogComparison {
     /** Open transactions are always copied again, because the source may have removed their markers. */
     Alignment align() {
         Scan scan = compare();
-        long lostFrom = LongStream.concat(
-                        LongStream.of(scan.agreed, scan.otherOutcome, scan.targetOnly),
-                        openSince.values().stream().mapToLong(Long::longValue))
-                .min()
+        long lostFrom = Stream.of(
+                        List.of(scan.agreed, scan.otherOutcome, scan.targetOnly),
+                        openSince.values(),
+                        scan.undecided.values())
+                .flatMap(Collection::stream)
+                .min(Long::compare)
                 .orElseThrow();
         long truncateTo = beforeAbortedTransactions(Math.min(lostFrom, scan.sourceOnly));
         long start = target.startOffset();
         return new Alignment(
-                truncateTo <= floor ? 0 : truncateTo, scan.agreedBytes == 0 ? start : Math.max(lostFrom, floor));
+                truncateTo <= floor ? 0 : truncateTo,
+                scan.agreedBytes == 0 ? start : Math.max(lostFrom, floor),
+                scan.agreed,
+                Map.copyOf(scan.undecided));
     }
 
     /**
@@ -121,12 +135,20 @@ final class LogComparison {
                 theirs.advance();
             }
             Entry other = theirs.peek(own.offset() + 1);
-            if (own.isVisible() && (other == null || !other.isVisible() || !other.matches(own))) {
+            boolean kept = other != null
+                    && other.isVisible()
+                    && other.matches(own)
+                    && (other.isCommitted() || isOpen(own) || alignment.sharesMarkerOf(own));
+            if (own.isVisible() && !kept) {
                 lost.accept(own.record());
                 count++;
             }
         }
         return count;
+    }
+
+    private boolean isOpen(Entry own) {
+        return own.offset() >= openSince.getOrDefault(own.batch().producerId(), NONE);
     }
 
     private Scan compare() {
@@ -138,11 +160,15 @@ final class LogComparison {
         do {
             scan = new Scan(Math.max(floor, Math.min(end, sourceEnd) - distance), 0, 1);
             distance = Math.min(distance, Long.MAX_VALUE / 8) * 4;
-        } while (scan.from > floor && scan.agreedBytes < limits.runBytes);
+        } while (scan.from > floor && (scan.agreedBytes < limits.runBytes || mayBeginInOpenTransaction(scan)));
         // A transaction that spans the point of divergence may have ended differently on the two sides.
         long point = Math.max(floor, scan.agreed);
-        long first = Math.min(firstAborted(target, point), firstAborted(source, point));
+        long first = Math.min(firstAborted(target, point), firstAborted(source, scan.from));
         return first < scan.from ? new Scan(Math.max(floor, first), 0, 1) : scan;
+    }
+
+    private boolean mayBeginInOpenTransaction(Scan scan) {
+        return scan.differs && !source.read(scan.from).stable();
     }
 
     private static long firstAborted(Log log, long offset) {
@@ -178,6 +204,7 @@ final class LogComparison {
         private final Map<ByteBuffer, Long> targetKeys = new HashMap<>();
 
         private final Map<ByteBuffer, Long> sourceKeys = new HashMap<>();
+        private final Map<Long, Long> undecided = new HashMap<>();
         private long keyBytes;
         private boolean overflowed;
         private boolean differs;
@@ -231,13 +258,14 @@ final class LogComparison {
             }
         }
 
-        private boolean isOpen(Entry own) {
-            return own.offset() >= openSince.getOrDefault(own.batch().producerId(), NONE);
-        }
-
         private void onBoth(Entry own, Entry other) {
             agreed = own.batch().nextOffset();
             agreedBytes += own.record().sizeInBytes();
+            if (own.batch().isControlBatch()) {
+                undecided.remove(own.batch().producerId());
+            } else if (own.isVisible() && !isOpen(own) && other.isVisible() && !other.isCommitted()) {
+                undecided.putIfAbsent(own.batch().producerId(), own.batch().baseOffset());
+            }
             if (own.aborted() != other.aborted() && other.stable() && !isOpen(own)) {
                 otherOutcome = Math.min(otherOutcome, own.batch().baseOffset());
             } else if (!own.aborted()) {

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.mirror.MirrorPartition.Reason;
 import io.millrace.broker.mirror.MirrorPartition.Stop;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares compacted logs in which a transaction's outcome decides the result. */
+/** Compares logs in which a transaction's outcome decides the result. */
 class LogComparisonTest {
 
     private static final long NO_PRODUCER = -1;
@@ -52,16 +55,45 @@ class LogComparisonTest {
         assertThat(target.table()).containsOnlyKeys("first", "third", "committed");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aResyncSetsAsideATransactionWhoseCommitTheSourceLost(boolean compacted, boolean abortedSince) {
+        write(NO_PRODUCER, "first", "value");
+        write(PRODUCER + 1, "open on both sides", "value");
+        write(PRODUCER, "paid", "value");
+        for (int i = 0; i < 100; i++) {
+            write(PRODUCER + 2, "committed on both sides " + i, "value");
+            source.endTransaction(PRODUCER + 2, 0, ControlRecordType.COMMIT);
+        }
+        source.endTransaction(PRODUCER, 0, ControlRecordType.COMMIT);
+        copy();
+        source.truncateTo(source.endOffset() - 1);
+        if (abortedSince) {
+            source.endTransaction(PRODUCER, 0, ControlRecordType.ABORT);
+        }
+
+        LogComparison comparison = comparison(compacted, new LogComparison.Limits(100, 1 << 20));
+        List<String> setAside = new ArrayList<>();
+        comparison.forEachLost(
+                comparison.align(),
+                record -> setAside.add(ModelLog.Row.of(record).key()));
+
+        assertThat(setAside).containsExactly("paid");
+    }
+
     private void write(long producer, String key, String value) {
         source.write(producer, 0, List.of(key), Collections.singletonList(value));
     }
 
     private void copy() {
-        target.append(SourceBatches.translate(source.fetch(target.endOffset(), 10), 0));
+        target.append(SourceBatches.translate(source.fetch(target.endOffset(), 1_000), 0));
     }
 
     private LogComparison comparison() {
-        return new LogComparison(
-                target, target.endOffset(), target.open(), source.asSource(0), true, LogComparison.Limits.DEFAULT);
+        return comparison(true, LogComparison.Limits.DEFAULT);
+    }
+
+    private LogComparison comparison(boolean compacted, LogComparison.Limits limits) {
+        return new LogComparison(target, target.endOffset(), target.open(), source.asSource(0), compacted, limits);
     }
 }

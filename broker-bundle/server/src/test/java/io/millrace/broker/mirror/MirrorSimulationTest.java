@@ -248,11 +248,20 @@ class MirrorSimulationTest {
         }
 
         private void checkSetAside(List<Row> setAside) {
+            Set<Row> committedHere = new HashSet<>(target.committed());
+            Set<Row> committedThere = new HashSet<>(source.committed());
+            Set<Row> visibleThere = new HashSet<>(source.rows(Long.MAX_VALUE));
+            long stable = source.lastStableOffset();
             List<Row> lacking = new ArrayList<>(target.rows(Long.MAX_VALUE));
-            lacking.removeAll(source.rows(Long.MAX_VALUE));
-            assertThat(setAside).isSubsetOf(lacking);
+            lacking.removeIf(row ->
+                    visibleThere.contains(row) && (committedThere.contains(row) || !committedHere.contains(row)));
+            // A source does not tell the outcome of a transaction after its last stable offset.
+            assertThat(setAside)
+                    .filteredOn(row -> !wasTruncated || row.offset() < stable || !committedHere.contains(row))
+                    .isSubsetOf(lacking);
             if (!compacted) {
-                lacking.removeIf(row -> row.offset() < source.startOffset());
+                lacking.removeIf(row -> row.offset() < source.startOffset()
+                        || (row.offset() >= stable && !committedHere.contains(row) && source.holds(row)));
                 assertThat(setAside).containsAll(lacking);
             }
         }

@@ -208,6 +208,11 @@ final class ModelLog implements RecordCursor.Log {
                 .toList();
     }
 
+    /** Returns whether the log has the record, aborted or not. */
+    boolean holds(Row row) {
+        return batches.stream().anyMatch(batch -> batch.rows.contains(row));
+    }
+
     /** Includes the records before the start offset. */
     List<Row> committed() {
         List<Row> rows = new ArrayList<>();
