@@ -3,6 +3,7 @@ package io.millrace.itest.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.OperatorActions;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Suite;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -115,6 +117,50 @@ class ResyncIT {
             assertThat(node.get("/schemas/ids/2")).isEqualTo(west.get("/schemas/ids/2"));
             assertThat(register(node, "int")).isEqualTo(3);
         }
+    }
+
+    @Test
+    void aTransactionThatARestoredSourceHasNotCommittedIsSetAside() throws Exception {
+        start();
+        int port = Millrace.freePort();
+        Path live = directory.resolve("source");
+        Path backup = directory.resolve("backup");
+        try (var producer = new KafkaProducer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        "127.0.0.1:" + port,
+                        "transactional.id",
+                        "payer",
+                        "transaction.timeout.ms",
+                        "900000"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            try (Millrace source = Millrace.startOn(port, live)) {
+                fill(source, "payments", "plain", 2);
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("payments", "paid")).get();
+            }
+            OperatorActions.copy(live, backup);
+            try (Millrace source = Millrace.startOn(port, live)) {
+                producer.commitTransaction();
+                run(0, "mirror create prod " + source.bootstrap());
+                run(0, "mirror verify prod");
+                assertThat(values("payments")).contains("paid");
+            }
+        }
+
+        try (Millrace _ = Millrace.startOn(port, backup)) {
+            await("the finding", () -> findings().contains("payments"));
+            assertThat(run(0, "mirror resync prod")).contains("gave up 1 record");
+            assertThat(values("payments.set-aside")).containsExactly("paid");
+        }
+    }
+
+    private List<String> values(String topic) {
+        return Ledger.readAll(node.bootstrap(), topic).stream()
+                .map(ConsumerRecord::value)
+                .toList();
     }
 
     private static int register(Millrace registry, String type) throws Exception {
