@@ -60,15 +60,25 @@ class BrokerComparisonBenchmark {
             add("client CPU, us/record", rate.clientCpu());
             return rate.recordsPerSecond();
         }
+
+        default double addLatencies(double[] sortedMillis) {
+            double median = sortedMillis[sortedMillis.length / 2];
+            add("median, ms", median);
+            add("p99, ms", sortedMillis[sortedMillis.length * 99 / 100]);
+            return 1e3 / median;
+        }
     }
 
-    private record Batches(int recordBytes, int batchBytes) {}
+    private interface BareMeasurement {
+
+        void run(Path directory, int replicas, Report report) throws Exception;
+    }
 
     /**
      * @param allDurabilities whether each system also runs with the other's default durability
      * @param onBareDisk the writes that are also measured without a broker, or null
      */
-    private record Workload(String name, Measurement measurement, boolean allDurabilities, Batches onBareDisk) {
+    private record Workload(String name, Measurement measurement, boolean allDurabilities, BareMeasurement onBareDisk) {
 
         Workload(String name, Measurement measurement) {
             this(name, measurement, false, null);
@@ -154,16 +164,16 @@ class BrokerComparisonBenchmark {
                 name,
                 (load, report) -> report.add(load.producePrepared(bytes, batchBytes)),
                 false,
-                new Batches(bytes, batchBytes));
+                (files, replicas, report) ->
+                        report.add(BareDisk.measure(files, replicas, bytes, batchBytes, MEASURED)));
     }
 
     private static Workload latency() {
-        return new Workload("100 B, acks=all, one at a time", (load, report) -> {
-            double[] millis = load.latencies(SMALL);
-            report.add("median, ms", millis[millis.length / 2]);
-            report.add("p99, ms", millis[millis.length * 99 / 100]);
-            return 1e3 / millis[millis.length / 2];
-        });
+        return new Workload(
+                "100 B, acks=all, one at a time",
+                (load, report) -> report.addLatencies(load.latencies(SMALL)),
+                true,
+                (files, replicas, report) -> report.addLatencies(BareDisk.latencies(files, replicas, MEASURED)));
     }
 
     private void compare(int nodes, List<Workload> workloads) throws Exception {
@@ -231,9 +241,7 @@ class BrokerComparisonBenchmark {
 
     private void measureBareDisk(Workload workload, int replicas) throws Exception {
         Path files = Files.createDirectory(directory.resolve("bare"));
-        Batches batches = workload.onBareDisk();
-        report(workload, List.of(DEFAULTS), BareDisk.NAME)
-                .add(BareDisk.measure(files, replicas, batches.recordBytes(), batches.batchBytes(), MEASURED));
+        workload.onBareDisk().run(files, replicas, report(workload, List.of(DEFAULTS), BareDisk.NAME));
         OperatorActions.delete(files);
         assertThat(new ProcessBuilder("sync").start().waitFor()).isZero();
     }
