@@ -2,8 +2,10 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,6 +86,28 @@ class FetchSessionTest {
         @Override
         public void close() throws Exception {
             connection.close();
+        }
+    }
+
+    @Test
+    void anIdleSessionRetainsNoOldMetadataAndStillNoticesThatItHasChanged() throws Exception {
+        start(Map.of());
+        new TestClients(broker).createTopic("a", 1, Map.of());
+        Map<TopicPartition, Long> positions = Map.of(new TopicPartition("a", 0), 0L);
+        try (SessionClient client = new SessionClient(ids(), 18);
+                Admin admin = new TestClients(broker).admin()) {
+            for (int i = 0; i < 3; i++) {
+                client.fetch(positions, 1_000, 0);
+            }
+            WeakReference<ClusterImage> replaced = new WeakReference<>(broker.metadata().image());
+            admin.deleteTopics(List.of("a")).all().get();
+
+            RestartableCluster.await(() -> {
+                System.gc();
+                return replaced.refersTo(null);
+            });
+
+            assertThat(client.fetch(positions, 1_000, 0).errorCounts()).containsKey(Errors.UNKNOWN_TOPIC_ID);
         }
     }
 

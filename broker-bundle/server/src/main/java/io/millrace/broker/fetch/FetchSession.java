@@ -3,6 +3,7 @@ package io.millrace.broker.fetch;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.Call;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -45,7 +46,8 @@ final class FetchSession {
     private final Set<FetchedPartition> ready = new LinkedHashSet<>();
     private final Queue<FetchedPartition> moved = new ConcurrentLinkedQueue<>();
     private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
-    private ClusterImage seen;
+    /** Null before the first request. Weak, because the session of a client that has died stays until it is evicted. */
+    private WeakReference<ClusterImage> seen;
     private boolean hadLease;
     private volatile boolean outdated;
     /** Whose session it is. */
@@ -175,7 +177,7 @@ final class FetchSession {
         ClusterImage now = metadata.image();
         // A node that is cut off sees no new image, and its quiet partitions would keep their consumers here.
         boolean hasLease = metadata.mayLead();
-        if (seen != now || outdated || hasLease != hadLease) {
+        if (seen == null || !seen.refersTo(now) || outdated || hasLease != hadLease) {
             hadLease = hasLease;
             outdated = false;
             if (seen != null) {
@@ -185,7 +187,7 @@ final class FetchSession {
                     }
                 }
             }
-            seen = now;
+            seen = new WeakReference<>(now);
         }
     }
 
