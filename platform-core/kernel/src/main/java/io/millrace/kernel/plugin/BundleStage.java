@@ -6,6 +6,7 @@ import io.millrace.kernel.archive.WrapImports;
 import io.millrace.kernel.loader.PlainPlugins;
 import io.millrace.kernel.loader.PluginClassLoader;
 import io.millrace.kernel.sweep.ClassLocks;
+import io.millrace.kernel.sweep.ServiceUsageCounts;
 import io.millrace.kernel.sweep.Sweep;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -185,10 +186,11 @@ final class BundleStage {
             // It refreshes nothing any more, and ends with all of its class loaders.
             return;
         }
+        FrameworkWiring framework = context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).adapt(FrameworkWiring.class);
+        ServiceUsageCounts.remove(framework, bundle);
         // Nobody is wired to a plugin, so this refreshes it alone and frees its class loader.
         CountDownLatch refreshed = new CountDownLatch(1);
-        context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).adapt(FrameworkWiring.class)
-                .refreshBundles(List.of(bundle), _ -> refreshed.countDown());
+        framework.refreshBundles(List.of(bundle), _ -> refreshed.countDown());
         try {
             if (!refreshed.await(REFRESH_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("plugin bundle {}: the framework is still refreshing after {} s", bundle.getSymbolicName(), REFRESH_SECONDS);
