@@ -583,12 +583,19 @@ final class SegmentedLog implements PartitionLog {
         return availability;
     }
 
-    /** Refuses everything from now on; slices taken before stay readable until the log is closed. */
+    /**
+     * Refuses everything from now on; slices taken before stay readable until the log is closed. Waits for an append or sync in progress, because
+     * those use the directory's name, which may soon be another log's.
+     */
     void delete() {
         locks.renaming().lock();
+        locks.flushing().lock();
+        locks.appending().lock();
         try {
             availability.delete();
         } finally {
+            locks.appending().unlock();
+            locks.flushing().unlock();
             locks.renaming().unlock();
         }
         availability.tell();
