@@ -127,6 +127,8 @@ class BrokerComparisonBenchmark {
                         produce("100 B, acks=1, 8 KB batches", 1, SMALL, linkedIn("1")),
                         produce("100 B, acks=1, 8 KB batches, 3 producers", 3, SMALL, linkedIn("1")),
                         produce("100 B, acks=all, 8 KB batches", 1, SMALL, linkedIn("all")),
+                        produce("100 B, acks=all, 16 KB batches", 1, SMALL, Map.of()),
+                        produce("1 KB, acks=all, 16 KB batches", 1, LARGE, Map.of()),
                         produce("100 B, acks=all, 64 KB batches", 1, SMALL, LARGE_BATCHES),
                         produce("1 KB, acks=all, 64 KB batches", 1, LARGE, LARGE_BATCHES),
                         prepared("1 KB, prepared 64 KB batches", LARGE, LARGE_BATCH),
@@ -137,6 +139,8 @@ class BrokerComparisonBenchmark {
     void oneNodeOverTls() throws Exception {
         ComparedTls tls = ComparedTls.create(directory);
         List<Workload> workloads = List.of(
+                produce("TLS, 100 B, acks=all, 16 KB batches", 1, SMALL, Map.of()),
+                produce("TLS, 1 KB, acks=all, 16 KB batches", 1, LARGE, Map.of()),
                 produce("TLS, 1 KB, acks=all, 64 KB batches", 1, LARGE, LARGE_BATCHES),
                 new Workload("TLS, 1 KB, consume", (load, report) -> report.add(load.consume(LARGE))));
         try (ComparedCluster ours = ComparedCluster.millrace(directory.resolve("millrace"), tls);
