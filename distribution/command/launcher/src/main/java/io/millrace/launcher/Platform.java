@@ -42,12 +42,13 @@ import org.slf4j.LoggerFactory;
 /**
  * A running platform: the OSGi framework in this process with the bundles of a distribution folder. Thread-safe.
  *
- * <p>Bundles start by level; the broker's is low, so that it serves while the others still start. Those up to level {@value #LAST_REQUIRED_LEVEL}
- * are resolved before the first one starts, and one that cannot start ends the platform. Those above are looked at once the broker serves; one that
- * does not resolve ends the platform, too, and one that cannot start is left out.
+ * <p>Bundles start by level; the broker's is low, so that it serves while the others still start. Those above it are installed once it
+ * serves. On an external cluster, that applies to those above level {@value #LAST_REQUIRED_LEVEL}. A bundle that does not resolve ends the platform.
+ * So does one up to level {@value #LAST_REQUIRED_LEVEL} that cannot start; one above that level is left out.
  */
 public final class Platform {
 
+    private static final int BROKER_LEVEL = 20;
     private static final int LAST_REQUIRED_LEVEL = 40;
     private static final int HIGHEST_LEVEL = 99;
     /** Plugins stop after those who use them and before the kernel, which looks after them. */
@@ -87,7 +88,7 @@ public final class Platform {
     }
 
     /**
-     * Returns when all that is required is resolved and the start has begun; {@link #awaitReady} and {@link #awaitStarted} wait for more.
+     * Returns when the broker is resolved and the start has begun; {@link #awaitReady} and {@link #awaitStarted} wait for more.
      *
      * @throws StartFailure if it cannot start; nothing is left running
      */
@@ -116,7 +117,8 @@ public final class Platform {
                 data.begun();
                 LogLevels.offer(framework.getBundleContext());
                 MaskedLog.installOnRegistration(framework.getBundleContext());
-                Map<Boolean, List<BundleFile>> byNeed = files.stream().collect(Collectors.partitioningBy(file -> file.level() <= LAST_REQUIRED_LEVEL));
+                int lastEarlyLevel = options.isRemote() ? LAST_REQUIRED_LEVEL : BROKER_LEVEL;
+                Map<Boolean, List<BundleFile>> byNeed = files.stream().collect(Collectors.partitioningBy(file -> file.level() <= lastEarlyLevel));
                 List<BundleFile> required = WorkerEnvironment.withClientClasses(byNeed.get(true), options, values, data.framework());
                 Platform platform = new Platform(options, values, data, framework, install(framework, required), byNeed.get(false));
                 platform.begin();

@@ -114,14 +114,15 @@ class PlatformTest {
     }
 
     @Test
-    void aMissingPackageIsNamedBeforeAnythingStarts() throws Exception {
-        assertThatThrownBy(() -> Platform.start(options(distribution().withBroker().withUnresolvable("40-connect")))).isInstanceOf(StartFailure.class)
+    void aMissingPackageAtTheBrokersLevelIsNamedBeforeAnythingStarts() throws Exception {
+        assertThatThrownBy(() -> Platform.start(options(distribution().withBroker().withUnresolvable("20-broker")))).isInstanceOf(StartFailure.class)
                 .hasMessageContaining(MISSING);
     }
 
-    @Test
-    void aMissingPackageOfABundleAboveTheRequiredOnesIsNamedOnceTheBrokerServes() throws Exception {
-        Platform platform = Platform.start(options(distribution().withBroker().withUnresolvable("60-web")));
+    @ParameterizedTest
+    @ValueSource(strings = {"40-connect", "60-web"})
+    void aMissingPackageOfALaterBundleIsNamedOnceTheBrokerServesAndEndsThePlatform(String level) throws Exception {
+        Platform platform = Platform.start(options(distribution().withBroker().withUnresolvable(level)));
         platform.awaitReady();
         assertThatThrownBy(platform::awaitStarted).isInstanceOf(StartFailure.class).hasMessageContaining(MISSING);
         assertThat(Instance.on(data())).isEmpty();
