@@ -215,6 +215,10 @@ public final class Shard<M extends StateMachine> {
             }
             return machine.nextDeadline();
         } catch (Throwable failed) {
+            if (failed == failure) {
+                // The partition has moved, and its new coordinator runs the task.
+                return StateMachine.NEVER;
+            }
             // The clock's thread is that of all shards.
             LOG.error("{}: a scheduled coordinator task failed, will retry", partition(), failed);
             return clockwork.ticks() + 1_000;
