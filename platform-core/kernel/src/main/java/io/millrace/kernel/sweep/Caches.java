@@ -15,6 +15,7 @@ final class Caches {
         if (ModuleLayer.boot().findModule("java.desktop").isPresent()) {
             Introspector.flushCaches();
         }
+        RecordMethodCaches.overwrite();
         return List.of();
     }
 }
