@@ -26,7 +26,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -208,7 +207,7 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
                 before.close();
             }
             PartitionKeys keys = keys(local.topicId(), local.topicPartition().partition());
-            return new Uploader(local, leaderEpoch, keys, new CurrentState(keys), this);
+            return new Uploader(local, leaderEpoch, keys, new CurrentState(metadata::image, keys), this);
         });
     }
 
@@ -311,28 +310,5 @@ public final class NodeTiers implements TieredStorage, Uploader.Host, AutoClosea
         uploaders.values().forEach(Uploader::close);
         reads.close();
         access.close();
-    }
-
-    /** Looks a partition up once per image, because every produce and fetch asks. */
-    private final class CurrentState implements Supplier<TieredTopics.State> {
-        private record Known(ClusterImage image, TieredTopics.State state) {}
-
-        private final PartitionKeys keys;
-        private volatile Known known;
-
-        CurrentState(PartitionKeys keys) {
-            this.keys = keys;
-        }
-
-        @Override
-        public TieredTopics.State get() {
-            ClusterImage image = metadata.image();
-            Known last = known;
-            if (last == null || last.image != image) {
-                last = new Known(image, TieredTopics.state(image, keys.topicId(), keys.partition()));
-                known = last;
-            }
-            return last.state;
-        }
     }
 }
