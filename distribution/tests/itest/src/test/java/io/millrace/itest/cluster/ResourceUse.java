@@ -108,8 +108,18 @@ final class ResourceUse {
                 : Stream.of(children).mapToLong(this::size).sum();
     }
 
-    /** Compares the last quarter of the samples with the second. The first is the warm-up. */
+    /** A failure leaves a heap dump, which shows what holds the memory. */
     void assertNoGrowth() throws Exception {
+        try {
+            assertAll(this::assertLevelSamples, this::assertNoPluginLeak);
+        } catch (AssertionError e) {
+            System.out.println(jcmd("GC.heap_dump " + node.file("heap.hprof")));
+            throw e;
+        }
+    }
+
+    /** Compares the last quarter of the samples with the second. The first is the warm-up. */
+    private void assertLevelSamples() {
         int quarter = samples.size() / 4;
         assertAll(Stream.of(Resource.values()).map(resource -> () -> {
             long early = median(samples.subList(quarter, 2 * quarter), resource);
@@ -117,6 +127,9 @@ final class ResourceUse {
             System.out.println(resource + ": " + early + " after the warm-up, " + late + " at the end");
             assertThat(late).as("%s", resource).isLessThanOrEqualTo(early + resource.tolerance);
         }));
+    }
+
+    private void assertNoPluginLeak() throws Exception {
         eventually(() -> assertThat(new ObjectMapper()
                         .readTree(node.succeed("POST", "/plugins/leaks", ""))
                         .get("unreclaimed"))
