@@ -34,6 +34,9 @@ public record CompactedTopic(String name, Admin admin, Duration timeout) {
     public static final String POLICY = "cleanup.policy";
     public static final String COMPACT = "compact";
 
+    /** A little longer than a cluster takes to replace a leader that does not respond. */
+    private static final long FIRST_ATTEMPT_MS = 3_000;
+
     /** Returns false if the topic exists already. A replication factor of -1 stands for the cluster's default. */
     public boolean create(int partitions, int replicas, Map<String, String> config) {
         NewTopic topic = new NewTopic(name, partitions, (short) replicas).configs(new HashMap<>(config));
@@ -78,10 +81,22 @@ public record CompactedTopic(String name, Admin admin, Duration timeout) {
     Map<TopicPartition, Long> endOffsets(List<TopicPartition> partitions, IsolationLevel isolation) {
         Map<TopicPartition, OffsetSpec> latest =
                 partitions.stream().collect(toMap(key -> key, _ -> OffsetSpec.latest()));
-        var ends = await(
-                admin.listOffsets(latest, new ListOffsetsOptions(isolation)).all());
-        return partitions.stream()
-                .collect(toMap(key -> key, key -> ends.get(key).offset()));
+        // The client caches leaders, and would wait for one that is frozen or cut off until the call times out.
+        long remainingMs = timeout.toMillis();
+        for (long attemptMs = FIRST_ATTEMPT_MS; ; attemptMs *= 2) {
+            int limitMs = (int) Math.min(attemptMs, remainingMs);
+            try {
+                ListOffsetsOptions options = new ListOffsetsOptions(isolation).timeoutMs(limitMs);
+                var ends = await(admin.listOffsets(latest, options).all());
+                return partitions.stream()
+                        .collect(toMap(key -> key, key -> ends.get(key).offset()));
+            } catch (TimeoutException e) {
+                remainingMs -= limitMs;
+                if (remainingMs <= 0) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Waits for a request about this topic, and throws its exception unwrapped. */

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.streams.append.RunningBroker;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -16,6 +20,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -100,6 +105,29 @@ class TableTest {
         topic.readToEnd(0);
         assertThat(keys).containsExactly("a", "b");
         assertThat(stored.policy()).isEqualTo("compact");
+    }
+
+    @Test
+    void aReadAsksAgainIfABrokerAcceptsConnectionsButDoesNotRespond() throws Exception {
+        writer(Fault.NONE).commit(records("a"), null);
+        try (ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            Admin stuck = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + frozen.getLocalPort()));
+            opened.add(() -> stuck.close(Duration.ZERO));
+            Iterator<Admin> attempts = Stream.iterate(stuck, _ -> admin).iterator();
+            Admin failingOver = (Admin) Proxy.newProxyInstance(
+                    Admin.class.getClassLoader(),
+                    new Class<?>[] {Admin.class},
+                    (_, method, arguments) -> method.invoke(attempts.next(), arguments));
+
+            try (TableReader reader =
+                    new TableReader(new CompactedTopic(name, failingOver, LONG), 1, consumers(), table, null)) {
+                reader.readToEnd(0);
+            }
+            assertThat(keys).containsExactly("a");
+            assertThatThrownBy(() -> new CompactedTopic(name, stuck, SHORT)
+                            .endOffsets(List.of(new TopicPartition(name, 0)), IsolationLevel.READ_COMMITTED))
+                    .isInstanceOf(TimeoutException.class);
+        }
     }
 
     @Test
