@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -49,10 +50,12 @@ public final class CopyTask extends SourceTask {
     public void start(Map<String, String> properties) {
         CopyConfig config = CopyConfig.of(properties);
         roleName = properties.get(CopyConfig.ROLE);
-        Map<String, Object> offset =
-                roleName.equals(READER) ? context.offsetStorageReader().offset(LogReader.PARTITION) : null;
+        Supplier<Map<String, Object>> offset =
+                () -> context.offsetStorageReader().offset(LogReader.PARTITION);
+        // Read first, because a failure must not leave the copy acquired.
+        Map<String, Object> start = roleName.equals(READER) ? offset.get() : null;
         copy = RunningCopy.acquire(config.name());
-        role = roleName.equals(READER) ? new LogReader(config, copy, offset) : new TargetWriter(config, copy);
+        role = roleName.equals(READER) ? new LogReader(config, copy, start, offset) : new TargetWriter(config, copy);
         if (roleName.equals(READER)) {
             Thread.ofVirtual().name("copy-idle-watch").start(this::disconnectWhilePaused);
         }

@@ -10,9 +10,12 @@ import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
@@ -35,6 +38,8 @@ final class LogReader implements CopyTask.Role {
 
     private final CopyConfig config;
     private final RunningCopy copy;
+    private final Supplier<Map<String, Object>> committedOffset;
+    private final Set<Long> ownEpochs = new HashSet<>();
     private final AtomicLong committed = new AtomicLong();
     private volatile Connections connections = new Connections();
     private volatile long epoch;
@@ -50,20 +55,34 @@ final class LogReader implements CopyTask.Role {
     private ChangeLog log;
     private FrameBuilder frame;
 
-    /** @param offset null for a new copy */
-    LogReader(CopyConfig config, RunningCopy copy, Map<String, Object> offset) {
+    /**
+     * @param offset null for a new copy
+     * @param committedOffset reads the offset again
+     */
+    LogReader(
+            CopyConfig config,
+            RunningCopy copy,
+            Map<String, Object> offset,
+            Supplier<Map<String, Object>> committedOffset) {
         this.config = config;
         this.copy = copy;
+        this.committedOffset = committedOffset;
         if (offset != null) {
-            server = (String) offset.get("server");
-            epoch = ((Number) offset.get("epoch")).longValue();
-            position = ((Number) offset.get("position")).longValue();
-            logId = ((Number) offset.getOrDefault("log", 0L)).longValue();
-            lastCommit = ((Number) offset.getOrDefault("commit", 0L)).longValue();
-            sequence = ((Number) offset.get("sequence")).longValue();
-            finished = (Boolean) offset.get("finished");
-            committed.set(position);
+            resumeFrom(offset);
         }
+    }
+
+    private void resumeFrom(Map<String, Object> offset) {
+        server = (String) offset.get("server");
+        epoch = ((Number) offset.get("epoch")).longValue();
+        ownEpochs.add(epoch);
+        position = ((Number) offset.get("position")).longValue();
+        logId = ((Number) offset.getOrDefault("log", 0L)).longValue();
+        lastCommit = ((Number) offset.getOrDefault("commit", 0L)).longValue();
+        sequence = ((Number) offset.get("sequence")).longValue();
+        finished = (Boolean) offset.get("finished");
+        replaced = false;
+        committed.set(position);
     }
 
     @Override
@@ -114,6 +133,7 @@ final class LogReader implements CopyTask.Role {
         Source source = config.settings().source().openSource(config.settings().id(), connections);
         String identity = source.identity();
         if (!identity.equals(server) || replaced || !source.canResume(position, logId, lastCommit)) {
+            requireNoSuccessor();
             if (!server.isEmpty()) {
                 LOG.warn(
                         "copy {}: {}; taking a new snapshot of all tables",
@@ -130,11 +150,30 @@ final class LogReader implements CopyTask.Role {
             lastCommit = 0;
             replaced = false;
             epoch = new SecureRandom().nextLong();
+            ownEpochs.add(epoch);
             committed.set(0);
         }
         acknowledged = 0;
         frame = new FrameBuilder(position, new LayoutFilter(config.settings().rules(), source, copy));
         log = source.readLog(position, logId, config.settings().rules(), new CopiedDefinitions(copy));
+    }
+
+    /**
+     * A zombie cannot resume either, because its successor has advanced the replication slot. It must not replace that
+     * slot. A successor commits its offset before it advances the slot, so call this after looking at the slot.
+     */
+    private void requireNoSuccessor() throws SQLException {
+        Map<String, Object> offset = committedOffset.get();
+        if (offset == null) {
+            return;
+        }
+        long committedEpoch = ((Number) offset.get("epoch")).longValue();
+        long committedPosition = ((Number) offset.get("position")).longValue();
+        if (committedEpoch == epoch ? committedPosition > position : !ownEpochs.contains(committedEpoch)) {
+            // If the task is not stopped, its next write is fenced.
+            resumeFrom(offset);
+            throw new SQLException("another node has taken over the copy");
+        }
     }
 
     private List<SourceRecord> finish() throws SQLException {

@@ -10,6 +10,7 @@ import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.testing.Suite;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,19 +68,10 @@ class CopyDeploymentsIT extends CopyFixture {
         node.await("the connector runtime", TIMEOUT, () -> nodes.stream().allMatch(each -> each.answers("/copies")));
         create();
         awaitState("streaming");
-        if (nodes.size() > 2) {
-            node.await("all replicas", TIMEOUT, this::isReplicated);
-        }
-        JsonNode tasks = node.get("/connectors/" + source.name() + "/status").get("tasks");
-        String worker = tasks.get(0).get("worker_id").asText();
-        assertThat(tasks.get(1).get("worker_id").asText()).isEqualTo(worker);
-        Millrace victim = nodes.stream()
-                .filter(each -> each.url().endsWith(worker.substring(worker.lastIndexOf(':'))))
-                .findFirst()
-                .orElseThrow();
-        node = nodes.get((nodes.indexOf(victim) + 1) % nodes.size());
         // A second snapshot would remove this row.
         target.run("INSERT INTO t VALUES (-1)");
+        survivesAZombie(victim(nodes));
+        Millrace victim = victim(nodes);
         for (int i = 1; i <= 100; i++) {
             source.run("INSERT INTO t VALUES (" + i + ")");
             if (i == 50) {
@@ -92,6 +84,63 @@ class CopyDeploymentsIT extends CopyFixture {
         assertThat(run("cutover").get("cut_over").asBoolean()).isTrue();
         assertThat(source.rows("SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"))
                 .isEmpty();
+    }
+
+    /** Returns the node that runs the copy, and directs the test's requests to another one. */
+    private Millrace victim(List<Millrace> nodes) throws Exception {
+        if (nodes.size() > 2) {
+            node.await("all replicas", TIMEOUT, this::isReplicated);
+        }
+        JsonNode tasks = node.get("/connectors/" + source.name() + "/status").get("tasks");
+        String worker = tasks.get(0).get("worker_id").asText();
+        assertThat(tasks.get(1).get("worker_id").asText()).isEqualTo(worker);
+        Millrace victim = nodes.stream()
+                .filter(each -> each.url().endsWith(worker.substring(worker.lastIndexOf(':'))))
+                .findFirst()
+                .orElseThrow();
+        node = nodes.get((nodes.indexOf(victim) + 1) % nodes.size());
+        return victim;
+    }
+
+    /** The zombie wakes up when the replication slot is ahead of its position and not in use. */
+    private void survivesAZombie(Millrace zombie) throws Exception {
+        String connector = "/connectors/" + source.name();
+        String ofSlot = "SELECT %s FROM pg_replication_slots WHERE database = current_database()";
+        String disconnect = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                + " WHERE datname = current_database() AND pid <> pg_backend_pid()";
+        zombie.signal("STOP");
+        try {
+            // As the servers' timeouts would, later.
+            source.rows(disconnect);
+            target.rows(disconnect);
+            String frozenAt = source.rows("SELECT pg_current_wal_insert_lsn()").getFirst();
+            source.run("INSERT INTO t VALUES (1000)");
+            awaitRows("SELECT max(v) FROM t", "1000");
+            String advanced = ofSlot.formatted("(confirmed_flush_lsn > '" + frozenAt + "')::text");
+            await(() -> source.rows(advanced), List.of("true"));
+            node.await("the connector to stop", TIMEOUT, () -> tryPut(connector + "/stop"));
+            await(() -> source.rows(ofSlot.formatted("active::text")), List.of("false"));
+        } finally {
+            zombie.signal("CONT");
+        }
+        zombie.await("the zombie to rejoin", TIMEOUT, () -> zombie.answers("/health/safe-to-stop"));
+        node.await("the connector to resume", TIMEOUT, () -> tryPut(connector + "/resume"));
+        source.run("DELETE FROM t WHERE v = 1000");
+        awaitRows("SELECT max(v) FROM t", "0");
+        assertThat(target.rows("SELECT min(v) FROM t")).containsExactly("-1");
+        awaitState("streaming");
+    }
+
+    /** A request may time out while the node's Kafka clients wait for a frozen partition leader. */
+    private boolean tryPut(String path) {
+        try {
+            node.send("PUT", path, null);
+            return true;
+        } catch (IOException _) {
+            return false;
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private boolean isReplicated() {
