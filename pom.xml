@@ -43,8 +43,10 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- The version for plugins and in-process clients: the newest one for which all four artifacts exist and link together. -->
+    <!-- The version of Kafka Connect and Kafka Streams for plugins and jobs. Stored connectors may require it of a converter. -->
     <kafka.api.version>4.3.1</kafka.api.version>
+    <!-- The client that they and the node use. Before 4.3.2, a consumer can fail when it loses its brokers (KAFKA-20312). -->
+    <kafka.clients.version>4.3.2</kafka.clients.version>
     <!-- The version that Kafka Streams is built with. -->
     <rocksdb.version>10.1.3</rocksdb.version>
     <!-- The broker's private wire codecs. -->

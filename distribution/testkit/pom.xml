@@ -7,6 +7,6 @@
   <name>Millrace test kit for plugin authors</name>
   <dependencies>
     <!-- The version that plugins run against. It must match src/main/dev/pom.xml, which plugin authors get. -->
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.api.version}</version></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.clients.version}</version></dependency>
   </dependencies>
 </project>

@@ -6,6 +6,6 @@
   <artifactId>millrace-plugin-testkit</artifactId>
   <version>${project.version}</version>
   <dependencies>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.api.version}</version></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.clients.version}</version></dependency>
   </dependencies>
 </project>
