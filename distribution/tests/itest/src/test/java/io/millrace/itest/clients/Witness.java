@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 
 /** A well-behaved client beside others: writes one record after another, reads each back, and measures how long that takes. */
 final class Witness implements AutoCloseable {
@@ -62,7 +63,7 @@ final class Witness implements AutoCloseable {
                 rounds.incrementAndGet();
             }
         } catch (Exception e) {
-            failures.add("round " + rounds + ": " + e);
+            failures.add("round " + rounds + ": " + Utils.stackTrace(e));
         }
     }
 

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Utils;
 
 /** A group's only member, which commits after every poll and remembers what the broker confirmed. */
 public final class GroupReader implements AutoCloseable {
@@ -37,7 +38,7 @@ public final class GroupReader implements AutoCloseable {
                 commit(consumer);
             }
         } catch (RuntimeException e) {
-            failures.add("a group's member ended: " + e);
+            failures.add("a group's member ended: " + Utils.stackTrace(e));
         }
     }
 

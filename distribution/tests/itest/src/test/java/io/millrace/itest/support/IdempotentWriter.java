@@ -9,6 +9,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Writes {@code ID:0, ID:1, ...} round robin over a topic's partitions with {@code acks=all} until told to stop, through any number of crashes
@@ -53,7 +54,7 @@ public final class IdempotentWriter implements AutoCloseable {
                 }
             }
         } catch (Exception e) {
-            failures.add(id + " stopped after " + sent + " records: " + e);
+            failures.add(id + " stopped after " + sent + " records: " + Utils.stackTrace(e));
         }
     }
 

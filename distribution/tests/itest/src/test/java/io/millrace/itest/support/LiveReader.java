@@ -10,6 +10,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Utils;
 
 /** Follows a topic from its beginning through the broker's crashes. What it once saw must still be there in the end: consumers act on it. */
 public final class LiveReader implements AutoCloseable {
@@ -39,7 +40,7 @@ public final class LiveReader implements AutoCloseable {
                 }
             }
         } catch (RuntimeException e) {
-            failures.add("a reader ended: " + e);
+            failures.add("a reader ended: " + Utils.stackTrace(e));
         }
     }
 
