@@ -20,6 +20,7 @@
       <groupId>io.millrace</groupId><artifactId>millrace-kafka-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- The API bundle comes first on the class path, so clients in the test process have kafka.clients.version. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.wire.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-plugin-testkit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- The API that the test plugins are compiled against. -->
@@ -110,6 +111,8 @@
             <goals><goal>copy</goal></goals>
             <configuration>
               <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.wire.version}</version>
+                  <destFileName>kafka-clients-newest.jar</destFileName></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>3.9.1</version></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>2.5.1</version></artifactItem>
               </artifactItems>

@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class Copier {
 
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final Random RANDOM = new Random(Long.getLong("seed"));
+    private static final Random RANDOM = new Random(Long.getLong("seed", 1));
 
     private Copier() {}
 

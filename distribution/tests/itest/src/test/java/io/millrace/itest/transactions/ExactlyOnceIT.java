@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * Consume-transform-produce loops of today's clients and of old ones, which add partitions to transactions beforehand and keep their epoch. The
  * broker and the loops' processes are killed in turn; in the end each record was copied exactly once, in order.
  */
-@Timeout(240)
+@Timeout(360)
 @Tag(Suite.FAULTS)
 class ExactlyOnceIT {
 
@@ -57,6 +57,7 @@ class ExactlyOnceIT {
         List<Loop> loops = new ArrayList<>();
         try {
             loops.add(new Loop("today", jarOf(KafkaProducer.class), broker.bootstrap()));
+            loops.add(new Loop("newest", Path.of("target", "clients", "kafka-clients-newest.jar"), broker.bootstrap()));
             loops.add(new Loop("3.9", Path.of("target", "clients", "kafka-clients-3.9.1.jar"), broker.bootstrap()));
             loops.add(new Loop("2.5", Path.of("target", "clients", "kafka-clients-2.5.1.jar"), broker.bootstrap()));
             for (int kill = 0; kill < KILLS; kill++) {
