@@ -87,7 +87,7 @@ record Diagnosis(CatalogEntry entry, String database) {
                         "correct that in the database"));
     }
 
-    /** @param persists whether the last check found the same state. A change of its settings or a refill stops it for a moment */
+    /** @param persists whether it has had this state for a while. A change of its settings or a refill stops it for a moment */
     Optional<Problem> ofConnector(LocalRest.Status connector, boolean persists) {
         return switch (connector.state()) {
             case "MISSING" -> Optional.of(new Problem(true, "its connector was deleted", recreate()));

@@ -55,6 +55,7 @@ final class HealthMonitor implements AutoCloseable {
     private final Map<String, ObjectStatus> statuses = new ConcurrentHashMap<>();
 
     private final Map<String, Sample> samples = new ConcurrentHashMap<>();
+    private final StateHistory history = new StateHistory(INTERVAL);
 
     private volatile String failure;
     private volatile boolean closed;
@@ -101,6 +102,7 @@ final class HealthMonitor implements AutoCloseable {
                 if (entry.kind() != ObjectKind.VIEW) {
                     ObjectStatus status = status(catalog, entry, _ -> true);
                     log(statuses.put(entry.id(), status), status);
+                    history.observe(entry.id(), status.state(), System.nanoTime());
                     samples.put(entry.id(), new Sample(status, progress(status), Instant.now()));
                 }
             }
@@ -207,14 +209,14 @@ final class HealthMonitor implements AutoCloseable {
                 .orElse(own);
     }
 
-    boolean hadState(CatalogEntry entry, String state) {
-        ObjectStatus last = statuses.get(entry.id());
-        return last != null && last.state().equals(state);
+    boolean persists(CatalogEntry entry, String state) {
+        return history.persists(entry.id(), state, System.nanoTime());
     }
 
     void forgetAllExcept(Catalog catalog) {
         statuses.keySet().retainAll(Exprs.map(catalog.all(), CatalogEntry::id));
         samples.keySet().retainAll(statuses.keySet());
+        history.forgetAllExcept(statuses.keySet());
         resources.databases.forgetAllExcept(catalog);
     }
 

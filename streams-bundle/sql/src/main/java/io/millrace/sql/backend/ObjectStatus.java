@@ -75,7 +75,7 @@ record ObjectStatus(
                                 resources,
                                 entry,
                                 diagnosis.ofJob(jobState, jobError),
-                                diagnosis.ofConnector(connector, resources.health.hadState(entry, state)))
+                                diagnosis.ofConnector(connector, resources.health.persists(entry, state)))
                         : Optional.empty(),
                 Optional.empty());
     }

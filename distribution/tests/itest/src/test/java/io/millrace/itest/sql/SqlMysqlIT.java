@@ -1,6 +1,7 @@
 package io.millrace.itest.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.MySqlServer;
@@ -97,7 +98,13 @@ class SqlMysqlIT {
                     SqlConnection.LIMIT,
                     () -> server.column("SELECT count(*) FROM reports.total WHERE filled AND `sum` = 1.2501")
                             .equals(List.of("1")));
-            assertThat(sql.run("SHOW SOURCES").getFirst()).contains("table shop.later was dropped");
+            // The connector restarts without that table, and is reported instead if that takes long.
+            node.await(
+                    "the dropped table to be reported",
+                    SqlConnection.LIMIT,
+                    () -> assertDoesNotThrow(() -> sql.run("SHOW SOURCES"))
+                            .getFirst()
+                            .contains("table shop.later was dropped"));
             sql.run("DROP SOURCE shop CASCADE");
         }
     }
