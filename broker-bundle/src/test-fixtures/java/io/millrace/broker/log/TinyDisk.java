@@ -30,7 +30,7 @@ public final class TinyDisk implements AutoCloseable {
         return new TinyDisk(directory);
     }
 
-    private static boolean run(String... command) throws InterruptedException {
+    static boolean run(String... command) throws InterruptedException {
         try {
             return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
         } catch (IOException _) {

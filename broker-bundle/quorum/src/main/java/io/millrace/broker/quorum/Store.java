@@ -1,6 +1,7 @@
 package io.millrace.broker.quorum;
 
 import io.millrace.broker.log.file.DurableFile;
+import io.millrace.broker.log.file.FailedWriteback;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -99,6 +100,7 @@ final class Store implements AutoCloseable {
             LogFile.truncateTail(file, content.end());
         }
         // A killed process may not have synced the file, and this one will rely on what it has read.
+        FailedWriteback.repair(file, 0);
         DurableFile.sync(file);
         LogFile log =
                 isSuspect ? newLog(directory, content.entries(), opener) : LogFile.open(file, content.marker(), opener);

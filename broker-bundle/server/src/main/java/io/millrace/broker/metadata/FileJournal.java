@@ -1,5 +1,6 @@
 package io.millrace.broker.metadata;
 
+import io.millrace.broker.log.file.FailedWriteback;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -64,6 +65,9 @@ final class FileJournal implements MetadataJournal {
                     break;
                 }
                 records.add(RecordCodec.decode(new DataInputStream(new ByteArrayInputStream(payload))));
+            }
+            if (FailedWriteback.repair(file, 0)) {
+                channel.force(true);
             }
             channel.position(channel.size());
             compactedSize = channel.size();

@@ -2,6 +2,7 @@ package io.millrace.broker.log;
 
 import io.millrace.broker.log.file.ClosedLog;
 import io.millrace.broker.log.file.DurableFile;
+import io.millrace.broker.log.file.FailedWriteback;
 import io.millrace.broker.log.format.OldFormat;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,7 +168,11 @@ final class LogRecovery {
                     break;
                 }
                 if (batch.nextOffset() > known.trustedUntil()) {
-                    checkedFrom = checkedFrom < 0 ? batch.position() : checkedFrom;
+                    if (checkedFrom < 0) {
+                        checkedFrom = batch.position();
+                        // The journal is deleted once the rest of this file is valid and synced.
+                        FailedWriteback.repair(segment.logFile(), checkedFrom);
+                    }
                     batch.ensureValid();
                 }
                 if (unconfirmed != null) {
