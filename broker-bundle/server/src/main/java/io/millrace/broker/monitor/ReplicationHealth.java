@@ -12,8 +12,6 @@ import java.util.List;
 /** Reports problems that replication cannot fix by itself, apart from stopped nodes. */
 public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
 
-    private static final int MAX_LISTED = 5;
-
     @Override
     public List<Finding> findings() {
         ClusterImage image = metadata.image();
@@ -75,10 +73,6 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
     }
 
     private static void add(List<Finding> findings, String name, List<String> partitions, String advice) {
-        if (!partitions.isEmpty()) {
-            String listed = String.join(", ", partitions.subList(0, Math.min(MAX_LISTED, partitions.size())));
-            String more = partitions.size() > MAX_LISTED ? " and " + (partitions.size() - MAX_LISTED) + " more" : "";
-            findings.add(new Finding("partitions", name, State.DEGRADED, listed + more + ": " + advice));
-        }
+        PartitionFinding.of(name, partitions, advice).ifPresent(findings::add);
     }
 }

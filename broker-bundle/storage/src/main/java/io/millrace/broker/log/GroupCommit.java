@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ final class GroupCommit implements AutoCloseable {
     private final SegmentSyncer<LogFlush> flushers;
     private final SegmentWriteback writeback;
     private final FlushTimes times;
+    private final PendingSyncs pendingSyncs = new PendingSyncs();
     /** Null if there is none: then each log's own file is synced. */
     private final Journal journal;
     private final Consumer<Exception> onFailure;
@@ -65,6 +67,17 @@ final class GroupCommit implements AutoCloseable {
 
     boolean hasJournal() {
         return journal != null;
+    }
+
+    /** Returns why commits are slow or stuck, if the disk is the cause. */
+    Optional<String> diskProblem() {
+        Optional<String> failure = journal == null ? Optional.empty() : journal.failure();
+        return pendingSyncs.stall(System.nanoTime())
+                .or(() -> failure.map(cause -> cause + "; each partition's segment is synced instead, which is slower. Check the disk, then restart"));
+    }
+
+    PendingSyncs pendingSyncs() {
+        return pendingSyncs;
     }
 
     FlushTimes times() {
@@ -239,6 +252,7 @@ final class GroupCommit implements AutoCloseable {
             return;
         }
         long began = System.nanoTime();
+        pendingSyncs.started(journal, began);
         try {
             journal.write();
             long nanos = System.nanoTime() - began;
@@ -249,6 +263,7 @@ final class GroupCommit implements AutoCloseable {
             inRound.forEach(reached -> flushers.request(reached.log()));
             onFailure.accept(e);
         } finally {
+            pendingSyncs.ended(journal);
             quietSince = System.nanoTime();
         }
     }

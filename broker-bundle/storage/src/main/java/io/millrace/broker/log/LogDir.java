@@ -256,7 +256,7 @@ final class LogDir {
         if (failure != null) {
             return Optional.of(new LogTrouble(KIND, path.toString(), true, failure.getMessage() + "; repair or replace its disk, then restart"));
         }
-        return space.scarcity().map(reason -> new LogTrouble(KIND, path.toString(), false, reason));
+        return space.scarcity().or(groupCommit::diskProblem).map(reason -> new LogTrouble(KIND, path.toString(), false, reason));
     }
 
     Path path() {

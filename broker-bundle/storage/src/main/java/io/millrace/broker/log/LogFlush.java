@@ -385,6 +385,7 @@ final class LogFlush implements Journaled {
     /** Fsyncs what was appended up to now, and tells those who wait. An error takes the log offline: what is on disk is unknown then. */
     void run() {
         flushing.lock();
+        PendingSyncs pendingSyncs = place.dir().groupCommit().pendingSyncs();
         try {
             List<Segment> dirty;
             Reached whole;
@@ -405,6 +406,7 @@ final class LogFlush implements Journaled {
                 appending.unlock();
             }
             long began = System.nanoTime();
+            pendingSyncs.started(this, began);
             for (Segment segment : dirty) {
                 segment.flush();
             }
@@ -433,6 +435,7 @@ final class LogFlush implements Journaled {
             availability.fail("cannot be synced to disk", new IOException(e));
             throw e;
         } finally {
+            pendingSyncs.ended(this);
             flushing.unlock();
         }
         tell();

@@ -228,7 +228,9 @@ public final class LogStore implements AutoCloseable {
      */
     public List<PartitionLog> reopen(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
         if (!incomplete) {
-            return create(partitions, topicId, config);
+            List<PartitionLog> opened = create(partitions, topicId, config);
+            partitions.stream().filter(vanished::contains).forEach(partition -> logs.get(partition).replacesLostLog());
+            return opened;
         }
         return partitions.stream().map(partition -> log(partition).orElseGet(() -> new OfflineLog(partition, topicId, config))).toList();
     }
@@ -339,8 +341,13 @@ public final class LogStore implements AutoCloseable {
     /** The partitions of which this start missed such records, or the whole log. */
     public Set<TopicPartition> lostPartitions() {
         Set<TopicPartition> lost = new HashSet<>(vanished);
-        logs.values().stream().filter(SegmentedLog::lacksRecords).forEach(log -> lost.add(log.topicPartition()));
+        lost.addAll(incompleteLogs());
         return lost;
+    }
+
+    /** Those of the {@link #lostPartitions} that have not been deleted. */
+    public List<TopicPartition> incompleteLogs() {
+        return logs.values().stream().filter(SegmentedLog::lacksRecords).map(SegmentedLog::topicPartition).toList();
     }
 
     /** Whether the process before this one closed every log, and each is as it was left or among the {@link #lostPartitions}. */

@@ -549,6 +549,11 @@ final class SegmentedLog implements PartitionLog {
         return lacksRecords;
     }
 
+    /** It replaces a log that had records, and whose directory the start did not find. */
+    void replacesLostLog() {
+        lacksRecords = true;
+    }
+
     /** Whether it was closed in order, and the start found it as it was left. */
     boolean isAsClosed() {
         return asClosed;

@@ -85,6 +85,7 @@ class PowerLossSimulationTest {
             store.close();
             open(copy);
             now = copy;
+            assertThat(store.incompleteLogs()).as("-Dseed=%d, failure %d: logs reported as incomplete", seed, failures).isEmpty();
             for (int i = 0; i < LOGS; i++) {
                 SegmentedLog log = log(i);
                 assertThat(log.endOffset()).as("-Dseed=%d: end of %d", seed, i).isGreaterThanOrEqualTo(durable.get(i));

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -68,6 +69,7 @@ public final class Journal implements AutoCloseable {
     private volatile long retryAt;
     private volatile long fileBytes;
     private volatile boolean broken;
+    private volatile String failure;
     /** Of the keeper: whether it was told that there is no file, and the number of the next one. */
     private boolean told;
     private long nextName;
@@ -105,6 +107,11 @@ public final class Journal implements AutoCloseable {
     /** Returns the size of its largest write. */
     public int roundBytes() {
         return roundBytes;
+    }
+
+    /** Returns the error of the write after which it is no longer used. */
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure);
     }
 
     /** Whether a round can be written now. If not, that may change soon. @param logs that wait for it */
@@ -276,8 +283,9 @@ public final class Journal implements AutoCloseable {
         } catch (IOException | RuntimeException | Error e) {
             // Whatever it was: logs go by what they have put into the round.
             broken = true;
+            failure = current.path() + " cannot be written: " + e.getMessage();
             retire(current);
-            throw new IOException(current.path() + " cannot be written: " + e.getMessage(), e);
+            throw new IOException(failure, e);
         } finally {
             whole.clear();
         }

@@ -1,0 +1,62 @@
+package io.millrace.broker;
+
+import static io.millrace.broker.RestartableCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.api.health.HealthCheck.Finding;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(180)
+class LostRecordsFindingTest {
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 2})
+    void theLossOfTheOnlyCopyIsReportedUntilTheTopicIsDeletedOrTheNodeRestarts(int node) throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, node, Map.of())) {
+            for (String topic : List.of("emptied", "gone", "intact")) {
+                cluster.create(topic, List.of(node), Map.of());
+                cluster.write(topic, "r", 3, 100);
+            }
+            cluster.create("replicated", node == 1 ? List.of(1) : List.of(2, 1), Map.of());
+            cluster.write("replicated", "r", 3, 100);
+            cluster.stop(node);
+            Files.write(cluster.segments(node, "emptied").getFirst(), new byte[0]);
+            RestartableCluster.delete(cluster.log(node, "gone"));
+            if (node > 1) {
+                RestartableCluster.delete(cluster.log(node, "replicated"));
+            }
+            cluster.start(node);
+
+            await(() -> lost(cluster, node).equals(List.of("emptied-0, gone-0")));
+            try (Admin admin = cluster.admin()) {
+                admin.deleteTopics(List.of("gone")).all().get();
+            }
+            cluster.create("gone", List.of(node), Map.of());
+            await(() -> lost(cluster, node).equals(List.of("emptied-0")));
+
+            cluster.stop(node);
+            cluster.start(node);
+            cluster.write("emptied", "r", 1, 100);
+            assertThat(lost(cluster, node)).isEmpty();
+        }
+    }
+
+    private static List<String> lost(RestartableCluster cluster, int node) {
+        return cluster.node(node).health().findings().stream()
+                .filter(finding -> finding.name().equals("with lost records"))
+                .map(Finding::detail)
+                .map(detail -> detail.substring(0, detail.indexOf(':')))
+                .toList();
+    }
+}
