@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
@@ -40,14 +41,22 @@ public final class FailedWriteback {
         FileChannel disk;
         try {
             blockBytes = Math.toIntExact(Files.getFileStore(file).getBlockSize());
+            if (Integer.bitCount(blockBytes) != 1) {
+                throw new IOException("no buffer can be aligned to blocks of " + blockBytes + " bytes");
+            }
             disk = FileChannel.open(file, READ, ExtendedOpenOption.DIRECT);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.debug("{}: direct I/O is not available, so the page cache is trusted: {}", file, e.toString());
             return false;
         }
         try (disk;
-                FileChannel cache = FileChannel.open(file, READ, WRITE)) {
-            long rewritten = rewriteDifferences(cache, disk, position - position % blockBytes, size, blockBytes);
+                FileChannel cache = FileChannel.open(file, READ, WRITE);
+                Arena arena = Arena.ofConfined()) {
+            // A direct read takes whole, aligned blocks. For a heap buffer, the JDK would leak its temporary copy.
+            long from = position - position % blockBytes;
+            long chunkBytes = Math.ceilDiv(Math.min(CHUNK_BYTES, size - from), blockBytes) * blockBytes;
+            ByteBuffer stored = arena.allocate(chunkBytes, blockBytes).asByteBuffer();
+            long rewritten = rewriteDifferences(cache, disk, from, size, stored);
             if (rewritten > 0) {
                 LOG.warn("{}: wrote {} bytes again, because an earlier write did not reach the disk", file, rewritten);
             }
@@ -55,14 +64,11 @@ public final class FailedWriteback {
         }
     }
 
-    private static long rewriteDifferences(FileChannel cache, FileChannel disk, long from, long to, int blockBytes)
+    private static long rewriteDifferences(FileChannel cache, FileChannel disk, long from, long to, ByteBuffer stored)
             throws IOException {
-        // A direct read takes whole blocks.
-        int chunkBytes = Math.toIntExact(Math.ceilDiv(Math.min(CHUNK_BYTES, to - from), blockBytes) * blockBytes);
-        ByteBuffer cached = ByteBuffer.allocate(chunkBytes);
-        ByteBuffer stored = ByteBuffer.allocate(chunkBytes);
+        ByteBuffer cached = ByteBuffer.allocate(stored.capacity());
         long rewritten = 0;
-        for (long position = from; position < to; position += chunkBytes) {
+        for (long position = from; position < to; position += cached.capacity()) {
             cached.clear();
             while (cached.hasRemaining() && cache.read(cached, position + cached.position()) >= 0) {
                 // Until the chunk is full or the file ends.
