@@ -168,6 +168,12 @@ class KafkaStreamsOracleTest {
         }
     }
 
+    /** This seed has two records with one key and timestamp on one side of a join, and a restart between them. */
+    @Test
+    void aJoinKeepsRecordsWithEqualTimestampsAcrossARestart(@TempDir Path directory) throws Exception {
+        checkWithRestartsOfBoth(1_798_721_807, directory);
+    }
+
     private static void checkWithRestartsOfBoth(long seed, Path directory) throws Exception {
         RandomProgram program = new RandomProgram(seed, false);
         Map<String, Integer> topics = Stream.concat(TOPICS.keySet().stream(), program.outputs().stream())

@@ -193,8 +193,7 @@ final class RandomProgram implements Supplier<Topology> {
 
     private void useWindowStore(KStream<String, String> stream) {
         String name = "windows-" + streams.size();
-        // After a restart, Kafka numbers duplicates from 0 again, which reorders or overwrites them.
-        boolean duplicates = random.nextBoolean() && forTestDriver;
+        boolean duplicates = random.nextBoolean();
         WindowBytesStoreSupplier store = random.nextBoolean()
                 ? Stores.persistentWindowStore(name, ms(30), ms(10), duplicates)
                 : Stores.inMemoryWindowStore(name, ms(30), ms(10), duplicates);

@@ -1,5 +1,6 @@
 package org.apache.kafka.streams.processor.internals;
 
+import io.millrace.hosted.store.DuplicateSequence;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.internals.StreamsConfigUtils;
+import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
 import org.apache.kafka.streams.state.internals.ThreadCache;
@@ -127,10 +129,23 @@ public final class StreamTaskDriver implements AutoCloseable {
         task.initializeIfNeeded();
         for (TopicPartition changelog : state.changelogPartitions()) {
             state.restore(state.storeMetadata(changelog), log(changelog), OptionalLong.empty());
+            keepRestoredDuplicates(
+                    state.storeMetadata(changelog).store(), log(changelog).size());
         }
         task.completeRestoration(_ -> {});
         inputs.forEach(input -> task.updateNextOffsets(input, new OffsetAndMetadata(position(input))));
         return task;
+    }
+
+    /**
+     * After a restart, Kafka numbers a window store's duplicates from 0 again, so a join can lose a restored record to a
+     * new one with the same key and timestamp. No number in use exceeds the count of changelog records.
+     */
+    private static void keepRestoredDuplicates(StateStore store, int changelogRecords) {
+        DuplicateSequence.of(store).ifPresent(sequence -> {
+            sequence.observe(changelogRecords);
+            sequence.apply();
+        });
     }
 
     private int position(TopicPartition input) {
