@@ -29,10 +29,12 @@ public final class ThinDisk implements AutoCloseable {
         Path path = Files.createDirectories(directory.resolve("disk"));
         TinyDisk pool = TinyDisk.mount(directory.resolve("pool"), 32 << 20);
         ThinDisk disk = new ThinDisk(pool, directory.resolve("pool/image").toString(), path);
-        boolean mounted = disk.format() && TinyDisk.run("mount", "-o", "loop,noatime", disk.image, path.toString());
+        boolean formatted = disk.format();
+        boolean mounted = formatted && TinyDisk.run("mount", "-o", "loop,noatime", disk.image, path.toString());
         if (!mounted) {
             pool.close();
         }
+        assumeTrue(formatted, "a failed writeback is not tested: mkfs.ext4 failed or is not installed");
         assumeTrue(mounted, "a failed writeback is not tested: a loop file cannot be mounted here");
         return disk;
     }
