@@ -54,6 +54,7 @@ final class LogDir {
     private final LogDirCheckpoint checkpoint;
     private final HighWatermarkCheckpoint highWatermarks;
     private final DiskProbe probe;
+    private final DiskWatchdog watchdog;
     /** Null if the folder could not be opened; so is what commits. */
     private final ProcessLock lock;
     private volatile KafkaStorageException failure;
@@ -69,6 +70,7 @@ final class LogDir {
         this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), checkpointQueue, space, this::suspect);
         this.highWatermarks = new HighWatermarkCheckpoint(path, logs.values());
         this.probe = new DiskProbe(path, threads, this::fail);
+        this.watchdog = new DiskWatchdog(path, threads, this::suspect);
         this.groupCommit = lock == null ? null : new GroupCommit(times, journal, threads, this::suspect);
     }
 
@@ -149,6 +151,7 @@ final class LogDir {
             }
         });
         housekeeping.every(settings.retentionCheck().toMillis(), retention);
+        watchdog.start(groupCommit.pendingSyncs());
     }
 
     LogHousekeeping housekeeping() {
@@ -316,6 +319,7 @@ final class LogDir {
     /** Lets go of the folder without writing anything. */
     void release() {
         housekeeping.stop();
+        watchdog.stop();
         if (groupCommit != null) {
             groupCommit.close();
         }

@@ -13,7 +13,7 @@ final class PendingSyncs {
 
     private final Map<Object, Long> startNanos = new ConcurrentHashMap<>();
 
-    /** @param owner the journal or log, which has one sync at a time */
+    /** @param owner the journal, a log or the watchdog, which has one sync at a time */
     void started(Object owner, long nowNanos) {
         startNanos.put(owner, nowNanos);
     }

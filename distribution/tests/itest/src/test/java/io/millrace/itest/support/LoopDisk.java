@@ -109,6 +109,15 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
+    /** Blocks every write until {@link #thaw}. A disk whose loop file is on this one then hangs. */
+    public void freeze() {
+        assertThat(run("fsfreeze", "--freeze", mount.toString())).as("freeze of %s", mount).isTrue();
+    }
+
+    public void thaw() {
+        assertThat(run("fsfreeze", "--unfreeze", mount.toString())).as("thaw of %s", mount).isTrue();
+    }
+
     /** Kill the node first: an fsync that overlaps ext4's shutdown can succeed although its data is lost. */
     public void cutPower() throws Throwable {
         Linker linker = Linker.nativeLinker();

@@ -1,0 +1,88 @@
+package io.millrace.itest.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.itest.support.LoopDisk;
+import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SecuredNode;
+import io.millrace.testing.Suite;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code millrace status} reports about the disk of a secured node. */
+@Timeout(900)
+@Tag(Suite.E2E)
+class DiskFindingsIT {
+
+    private static final int DEGRADED = 3;
+
+    @TempDir
+    private Path directory;
+
+    /** No record is produced, so no commit notices the disk. */
+    @Test
+    void aHangingDiskIsReportedUntilItResponds() throws Exception {
+        try (LoopDisk backing = LoopDisk.create(directory, "a hanging disk");
+                LoopDisk disk = LoopDisk.create(backing.path(), "a hanging disk", 256 << 20);
+                SecuredNode node = SecuredNode.start(
+                        directory, Map.of(), "--set", "log.dirs=" + disk.path().resolve("logs"));
+                Admin admin = node.admin()) {
+            backing.freeze();
+            try {
+                admin.createTopics(List.of(new NewTopic("payments", Optional.of(1), Optional.empty())));
+                node.await(
+                        "the finding", () -> node.succeed("GET", "/status", "").contains("has not completed a sync"));
+                assertDegraded(node, disk.path().resolve("logs") + ": the disk has not completed a sync for");
+            } finally {
+                backing.thaw();
+            }
+
+            succeed(node, "produce", "payments", "after the stall");
+            node.await("a healthy node", () -> run(node, "status").exitCode() == 0);
+        }
+    }
+
+    @Test
+    void lostRecordsOfTheOnlyReplicaAreReported() throws Exception {
+        try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
+            succeed(node, "topic", "create", "payments", "--partitions", "1");
+            succeed(node, "produce", "payments", "acknowledged");
+            succeed(node, "stop");
+            Files.write(node.data().resolve("broker/logs/payments-0/00000000000000000000.log"), new byte[0]);
+
+            node.restart(Millrace.home());
+
+            assertDegraded(node, "with lost records: payments-0");
+        }
+    }
+
+    private static void assertDegraded(SecuredNode node, String finding) throws Exception {
+        Result status = run(node, "status");
+        assertThat(status.output()).contains("state: DEGRADED", finding);
+        assertThat(status.exitCode()).isEqualTo(DEGRADED);
+    }
+
+    private static void succeed(SecuredNode node, String... arguments) throws Exception {
+        Result result = run(node, arguments);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    private static Result run(SecuredNode node, String... arguments) throws Exception {
+        Stream<String> data = Stream.of("--data", node.data().toString());
+        return Millrace.command(
+                Duration.ofSeconds(120),
+                Stream.concat(Stream.of(arguments), data).toArray(String[]::new));
+    }
+}
