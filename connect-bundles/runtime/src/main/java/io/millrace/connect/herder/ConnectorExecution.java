@@ -92,8 +92,8 @@ final class ConnectorExecution {
         ConnectorConfig config = new ConnectorConfig(node.withDefaults(settings.values()), entry.kind() == Kind.SINK);
         instance = ConnectorInstance.start(node, entry, config, calls, callbacks);
         List<Map<String, String>> taskConfigs = instance.taskConfigs();
-        tasks.generated(taskConfigs);
         List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
+        tasks.generated(taskConfigs, displayConfigs);
         if (!tasks.isUpToDate(instance, displayConfigs)) {
             tasks.start(instance, displayConfigs);
         } else {
@@ -105,8 +105,8 @@ final class ConnectorExecution {
     /** Asks the instance for its current task configurations and applies them. */
     void reconfigure() throws InterruptedException {
         List<Map<String, String>> taskConfigs = instance.taskConfigs();
-        tasks.generated(taskConfigs);
         List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
+        tasks.generated(taskConfigs, displayConfigs);
         if (!tasks.isUpToDate(instance, displayConfigs)) {
             LOG.info(
                     "connector {}: reconfiguring tasks, from {} to {} task(s)",

@@ -67,11 +67,20 @@ public final class Herder implements AutoCloseable {
         return node;
     }
 
-    /** Starts the stored connectors that it does not know, and applies what other nodes have stored from their files. */
+    /** Starts the stored connectors that it does not know, and applies what other nodes have stored: their files, or a former leader's late writes. */
     public void adoptStoredChanges() throws InterruptedException {
         changes.lockInterruptibly();
         try {
-            configs.all().forEach((name, stored) -> {
+            Map<String, ConnectorConfigs.Stored> all = configs.all();
+            all.keySet().removeAll(leaving);
+            for (String name : names()) {
+                if (!all.containsKey(name)) {
+                    LOG.warn("connector {} was deleted by another node; stopping it", name);
+                    HostedConnector deleted = beginRemoval(name);
+                    inBackground("remove-" + name, () -> completeRemoval(deleted, false));
+                }
+            }
+            all.forEach((name, stored) -> {
                 HostedConnector existing = connectors.get(name);
                 boolean retargeted = targets.put(name, stored.target()) != stored.target();
                 if (existing == null) {
@@ -80,6 +89,9 @@ public final class Herder implements AutoCloseable {
                     reconfigure(existing, stored.config());
                 } else if (retargeted) {
                     inBackground("target-" + name, () -> existing.target(stored.target()));
+                }
+                if (existing != null && stored.target() != TargetState.STOPPED && existing.hasOverwrittenTasks()) {
+                    inBackground("restore-tasks-" + name, existing::restoreTasks);
                 }
             });
         } finally {
@@ -279,12 +291,21 @@ public final class Herder implements AutoCloseable {
         try {
             connector = connector(name);
             configs.remove(name);
-            connectors.remove(name);
-            targets.remove(name);
-            leaving.add(name);
+            beginRemoval(name);
         } finally {
             changes.unlock();
         }
+        completeRemoval(connector, told);
+    }
+
+    private HostedConnector beginRemoval(String name) {
+        targets.remove(name);
+        leaving.add(name);
+        return connectors.remove(name);
+    }
+
+    private void completeRemoval(HostedConnector connector, boolean told) throws InterruptedException {
+        String name = connector.name();
         // Others may change meanwhile: nobody knows how long its plugin takes.
         try {
             connector.stop();
@@ -302,6 +323,10 @@ public final class Herder implements AutoCloseable {
             } finally {
                 changes.unlock();
             }
+        }
+        // Another node may have stored it again meanwhile.
+        if (!closed && configs.find(name).isPresent()) {
+            adoptStoredChanges();
         }
     }
 

@@ -345,6 +345,21 @@ final class HostedConnector {
         return operations.call(() -> execution.tasks().restart(number));
     }
 
+    /** Also true for a moment while it stores new tasks itself. */
+    boolean hasOverwrittenTasks() {
+        return execution.tasks().isOverwritten();
+    }
+
+    /** Stores its tasks again if a former leader has replaced them. A failed connector does so when it restarts. */
+    void restoreTasks() throws InterruptedException {
+        operations.runExclusively(() -> {
+            if (state != RunState.FAILED && hasOverwrittenTasks()) {
+                LOG.warn("connector {}: another node has overwritten its task configurations; restoring them", name);
+                reconfigure();
+            }
+        });
+    }
+
     private void reconfigure() throws InterruptedException {
         if (execution.entry().isEmpty()) {
             return;

@@ -34,6 +34,8 @@ final class SharedTasks {
     private boolean forceRecreate;
     /** The connector's last configuration with resolved variables, whose values may change without a new task set. */
     private Map<String, String> resolvedConfig;
+    /** The task configurations of the running instance as the config topic returns them; null without an instance. */
+    private volatile List<Map<String, String>> expectedConfigs;
 
     SharedTasks(Node node, ConnectorConfigs configs, TaskHost host, String connector) {
         this.node = node;
@@ -133,8 +135,18 @@ final class SharedTasks {
     }
 
     /** Must precede {@link #start} and {@link #resume}. */
-    void generated(List<Map<String, String>> settings) {
+    void generated(List<Map<String, String>> settings, List<Map<String, String>> displaySettings) {
         host.placement().instanceGenerated(connector, settings);
+        expectedConfigs = ConnectorConfigs.asStored(displaySettings);
+    }
+
+    /**
+     * Whether the config topic has other tasks than the instance generated. Writes to it are not fenced, so those of a
+     * former leader can arrive after this one's.
+     */
+    boolean isOverwritten() {
+        List<Map<String, String>> expected = expectedConfigs;
+        return expected != null && !expected.equals(displayConfigs());
     }
 
     /** Lets the tasks run that are up to date. */
@@ -177,6 +189,7 @@ final class SharedTasks {
 
     /** Spread tasks keep running across a change of leader. Only if they were removed does this wait for them to stop. */
     void stop() throws InterruptedException {
+        expectedConfigs = null;
         if (host.disable(connector)) {
             return;
         }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -66,6 +67,7 @@ public final class ConnectorConfigs implements AutoCloseable {
     private final Producer<byte[], byte[]> producer;
     private final int node;
     private final BooleanSupplier onDuty;
+    private final AtomicBoolean changedSinceFollow = new AtomicBoolean();
 
     /**
      * @param node   this node's id
@@ -174,6 +176,11 @@ public final class ConnectorConfigs implements AutoCloseable {
         return all;
     }
 
+    /** Returns task settings as they are after a write and a read. */
+    public static List<Map<String, String>> asStored(List<Map<String, String>> settings) {
+        return settings.stream().map(task -> strings((Map<?, ?>) PlainJson.read(PlainJson.write(task)))).toList();
+    }
+
     /** Writes nothing if it is so already. */
     public void putTasks(String name, List<Map<String, String>> settings) throws InterruptedException {
         if (!settings.equals(tasks(name))) {
@@ -236,9 +243,10 @@ public final class ConnectorConfigs implements AutoCloseable {
         log.read(Until.END);
     }
 
-    /** Takes what others have written since; returns after some seconds if that is nothing. @return whether there was something */
+    /** Waits a few seconds for records. Returns whether any were read since the last call, also by a write, which reads to the end. */
     public boolean follow() throws InterruptedException {
-        return log.follow();
+        log.follow();
+        return changedSinceFollow.getAndSet(false);
     }
 
     private void write(String key, Map<String, ?> value) throws InterruptedException {
@@ -269,6 +277,7 @@ public final class ConnectorConfigs implements AutoCloseable {
     }
 
     private synchronized boolean apply(ConsumerRecord<byte[], byte[]> stored) {
+        changedSinceFollow.set(true);
         try {
             String key = new String(stored.key(), StandardCharsets.UTF_8);
             Map<?, ?> value = stored.value() == null ? null : (Map<?, ?>) PlainJson.read(stored.value());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.support.Browser;
+import io.millrace.itest.support.DiaryConnectors;
 import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PipelineObjects;
@@ -91,6 +92,8 @@ class CopyDeploymentsIT extends CopyFixture {
         if (nodes.size() > 2) {
             node.await("all replicas", TIMEOUT, this::isReplicated);
         }
+        // A zombie may have removed the tasks, which the leader then restores.
+        new DiaryConnectors(directory).awaitStates(node, source.name(), "RUNNING", "RUNNING", "RUNNING");
         JsonNode tasks = node.get("/connectors/" + source.name() + "/status").get("tasks");
         String worker = tasks.get(0).get("worker_id").asText();
         assertThat(tasks.get(1).get("worker_id").asText()).isEqualTo(worker);
