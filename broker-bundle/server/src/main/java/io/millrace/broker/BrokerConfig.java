@@ -239,8 +239,8 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
 
     private long journalBytes() {
         long bytes = number("log.journal.bytes", 0, 1L << 40);
-        if (bytes > 0 && bytes < Journal.LEAST_BYTES) {
-            throw new IllegalStateException("log.journal.bytes=" + bytes + " must be 0, which disables the journal, or at least " + Journal.LEAST_BYTES);
+        if (bytes > 0 && bytes < Journal.MIN_BYTES) {
+            throw new IllegalStateException("log.journal.bytes=" + bytes + " must be 0, which disables the journal, or at least " + Journal.MIN_BYTES);
         }
         return bytes;
     }

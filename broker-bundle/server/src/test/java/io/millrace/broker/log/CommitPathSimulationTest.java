@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.journal.Journal;
-import io.millrace.broker.log.journal.JournalContent;
+import io.millrace.broker.log.journal.JournalEntry;
+import io.millrace.broker.log.journal.JournalReplay;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import io.millrace.testing.disk.SimulatedDisk;
@@ -44,7 +45,7 @@ class CommitPathSimulationTest {
     private static final Clock CLOCK = Clock.fixed(Instant.ofEpochSecond(1_800_000_000), ZoneOffset.UTC);
     private static final Duration NEVER = Duration.ofDays(1);
     private static final LogStoreConfig CONFIG =
-            new LogStoreConfig(Map.of(), NEVER, NEVER, NEVER, 0, Journal.LEAST_BYTES);
+            new LogStoreConfig(Map.of(), NEVER, NEVER, NEVER, 0, Journal.MIN_BYTES);
     private static final int LARGE = 4_000;
 
     private final SimulatedDisk disk = new SimulatedDisk(CLOCK::millis);
@@ -208,8 +209,8 @@ class CommitPathSimulationTest {
     }
 
     private long journaledEnd(Partition partition) throws IOException {
-        return JournalContent.read(directory).of(TOPIC, partition.number).stream()
-                .mapToLong(JournalContent.Stretch::endOffset)
+        return JournalReplay.read(directory).of(TOPIC, partition.number).stream()
+                .mapToLong(JournalEntry::endOffset)
                 .max()
                 .orElse(0);
     }

@@ -66,7 +66,7 @@ class TieredLogStateTest {
         create();
         log.replica().restartWith(stateAt100());
         appendPlain(6, 5);
-        log.flush().run();
+        log.flush().sync();
         kill();
         open();
 

@@ -8,129 +8,118 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Up to where a log is on stable storage, and those who wait for it to move. */
+/**
+ * The offset below which a log is on stable storage, and the threads and callbacks that wait for it. Each waiter has a
+ * check, which throws if its offset can no longer become durable. Thread-safe.
+ */
 final class DurableOffset {
 
     private static final Logger LOG = LoggerFactory.getLogger(DurableOffset.class);
 
-    /** Somebody who has no thread that waits. */
-    private record Listener(long offset, Runnable check, Runnable then) {
+    /** A blocked thread has no callback. */
+    private static final class Waiter {
+        final long offset;
+        final Runnable check;
+        final Runnable callback;
+        boolean isTruncated;
+
+        Waiter(long offset, Runnable check, Runnable callback) {
+            this.offset = offset;
+            this.check = check;
+            this.callback = callback;
+        }
     }
 
-    private final ReentrantLock waiting = new ReentrantLock();
-    private final Condition moved = waiting.newCondition();
-    /** Guarded by {@code waiting}. */
-    private final List<Listener> listeners = new ArrayList<>();
-    /** Those whose records were cut off, to be told; likewise guarded, as is what follows. */
-    private final List<Listener> inVain = new ArrayList<>();
-    private int cuts;
-    private long lastCut;
+    /** Guards the waiters. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+    private final List<Waiter> waiters = new ArrayList<>();
     private volatile long value;
 
     long get() {
         return value;
     }
 
-    /** Waiters learn of it by {@link #signal}. */
+    /** {@link #signal} must follow. */
     void set(long offset) {
         value = offset;
     }
 
-    /** The log is about to be cut there. Who waits for more waits in vain, whatever is durable from now on, and learns of it by {@link #signal}. */
-    void giveUp(long offset) {
-        waiting.lock();
+    /** Fails the waits for more than the offset, even if other records reach theirs later. {@link #signal} must follow. */
+    void abortWaitsAbove(long offset) {
+        lock.lock();
         try {
-            cuts++;
-            lastCut = offset;
-            for (Iterator<Listener> all = listeners.iterator(); all.hasNext(); ) {
-                Listener listener = all.next();
-                if (listener.offset > offset) {
-                    inVain.add(listener);
+            waiters.forEach(waiter -> waiter.isTruncated |= waiter.offset > offset);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Wakes the threads, and runs the callbacks whose wait is over. */
+    void signal() {
+        List<Runnable> due = new ArrayList<>();
+        lock.lock();
+        try {
+            changed.signalAll();
+            for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
+                Waiter waiter = all.next();
+                if (waiter.callback != null && isOver(waiter)) {
+                    due.add(waiter.callback);
                     all.remove();
                 }
             }
         } finally {
-            waiting.unlock();
+            lock.unlock();
         }
-    }
-
-    /** Wakes whoever waits, to look at the offset, or at the log's failure. */
-    void signal() {
-        List<Listener> told = List.of();
-        waiting.lock();
-        try {
-            moved.signalAll();
-            if (!listeners.isEmpty() || !inVain.isEmpty()) {
-                told = new ArrayList<>(inVain);
-                inVain.clear();
-                for (Iterator<Listener> all = listeners.iterator(); all.hasNext(); ) {
-                    Listener listener = all.next();
-                    if (!isOpen(listener.offset, listener.check)) {
-                        told.add(listener);
-                        all.remove();
-                    }
-                }
+        for (Runnable callback : due) {
+            try {
+                callback.run();
+            } catch (Throwable failure) {
+                // Other waiters need this thread.
+                LOG.error("cannot complete a response that waited for an fsync", failure);
             }
-        } finally {
-            waiting.unlock();
-        }
-        told.forEach(DurableOffset::tell);
-    }
-
-    /** Whether there is something to wait for. */
-    private boolean isOpen(long offset, Runnable check) {
-        try {
-            check.run();
-            return value < offset;
-        } catch (RuntimeException inVain) {
-            return false;
         }
     }
 
-    private static void tell(Listener listener) {
+    private boolean isOver(Waiter waiter) {
         try {
-            listener.then.run();
-        } catch (Throwable failed) {
-            // Others wait for the thread that makes records durable.
-            LOG.error("cannot complete a response that waited for an fsync", failed);
-        }
-    }
-
-    /**
-     * As {@link #await}, for who does not wait itself.
-     *
-     * @param then  run once, by the thread that signals: quick, does not block
-     * @return false if there is nothing to wait for; then nothing is run
-     */
-    boolean whenReached(long offset, Runnable check, Runnable then) {
-        waiting.lock();
-        try {
-            return isOpen(offset, check) && listeners.add(new Listener(offset, check, then));
-        } finally {
-            waiting.unlock();
-        }
-    }
-
-    /**
-     * @param check throws if the wait is in vain
-     * @return false if what is before the offset was cut off meanwhile
-     */
-    boolean await(long offset, Runnable check) throws InterruptedException {
-        waiting.lock();
-        try {
-            int seen = cuts;
-            while (value < offset) {
-                check.run();
-                moved.await();
-                // Of several cuts in such a short time only the last one is known.
-                if (cuts != seen && (offset > lastCut || cuts > seen + 1)) {
-                    return false;
-                }
-                seen = cuts;
-            }
+            waiter.check.run();
+            return waiter.isTruncated || value >= waiter.offset;
+        } catch (RuntimeException neverDurable) {
             return true;
+        }
+    }
+
+    /**
+     * Registers a callback for the end of the wait, whatever its outcome. The callback must not block.
+     *
+     * @return false if there is nothing to wait for; the callback is then not run
+     */
+    boolean whenReached(long offset, Runnable check, Runnable callback) {
+        Waiter waiter = new Waiter(offset, check, callback);
+        lock.lock();
+        try {
+            return !isOver(waiter) && waiters.add(waiter);
         } finally {
-            waiting.unlock();
+            lock.unlock();
+        }
+    }
+
+    /** Blocks until the offset is durable. Returns false if the log was truncated below it meanwhile. */
+    boolean await(long offset, Runnable check) throws InterruptedException {
+        Waiter waiter = new Waiter(offset, check, null);
+        lock.lock();
+        try {
+            waiters.add(waiter);
+            while (value < offset && !waiter.isTruncated) {
+                check.run();
+                changed.await();
+            }
+            return !waiter.isTruncated;
+        } finally {
+            waiters.remove(waiter);
+            lock.unlock();
         }
     }
 }

@@ -126,7 +126,7 @@ final class LogCheckpoint {
 
     /** Brings to disk what was appended, and beside it what the next start would otherwise have to read the log for. */
     void write() throws IOException {
-        flush.run();
+        flush.sync();
         store(false);
     }
 

@@ -4,7 +4,8 @@ import io.millrace.api.lock.ProcessLock;
 import io.millrace.broker.log.file.ClosedLog;
 import io.millrace.broker.log.file.DurableFile;
 import io.millrace.broker.log.journal.Journal;
-import io.millrace.broker.log.journal.JournalContent;
+import io.millrace.broker.log.journal.JournalEntry;
+import io.millrace.broker.log.journal.JournalReplay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,8 @@ final class LogDir {
     private final ProcessLock lock;
     private volatile KafkaStorageException failure;
     /** What the last run left in the journal, as long as a log may ask for it. */
-    private volatile JournalContent journaled;
+    private volatile JournalReplay journaled;
+    private volatile Optional<String> journalLoss = Optional.empty();
 
     private LogDir(Path path, ProcessLock lock, DiskSpace space, FlushTimes times, Journal journal, LogThreads threads) {
         this.path = path;
@@ -88,7 +90,7 @@ final class LogDir {
             registry.admit(path);
             DiskSpace space = new DiskSpace(path, settings.diskReserve());
             space.look();
-            Journal journal = settings.journalBytes() == 0 ? null : new Journal(path, settings.journalBytes(), threads.executor("journal-keeper"));
+            Journal journal = settings.journalBytes() == 0 ? null : new Journal(path, settings.journalBytes(), threads.executor("journal-rotation"));
             return new LogDir(path, lock, space, times, journal, threads);
         } catch (IOException | RuntimeException e) {
             closeQuietly(lock);
@@ -115,15 +117,17 @@ final class LogDir {
     /** Looks what is there, and finishes what was being deleted. */
     LogDirFiles.Found look() throws IOException {
         LogDirFiles.Found found = files.look();
-        journaled = JournalContent.read(path);
+        journaled = JournalReplay.read(path);
+        journalLoss = JournalLoss.find(journaled, found);
+        journalLoss.ifPresent(LOG::error);
         checkpoint.begin(found.recoveryPoints());
         highWatermarks.read();
         return found;
     }
 
     /** What a log that is opened may have lost from its own files. */
-    List<JournalContent.Stretch> journaled(Uuid topicId, int partition) {
-        JournalContent content = journaled;
+    List<JournalEntry> journaled(Uuid topicId, int partition) {
+        JournalReplay content = journaled;
         return content == null ? List.of() : content.of(topicId, partition);
     }
 
@@ -196,7 +200,7 @@ final class LogDir {
     /** Before a log is created here: a crash must not restore the records of an earlier replica into it. Durable on return. */
     void clearJournal(Uuid topicId, int partition) throws IOException {
         if (removedTopics.contains(topicId)) {
-            groupCommit.cut(new RemovedLog(topicId, partition), 0);
+            groupCommit.truncate(new RemovedLog(topicId, partition), 0);
         }
     }
 
@@ -259,7 +263,7 @@ final class LogDir {
         if (failure != null) {
             return Optional.of(new LogTrouble(KIND, path.toString(), true, failure.getMessage() + "; repair or replace its disk, then restart"));
         }
-        return space.scarcity().or(groupCommit::diskProblem).map(reason -> new LogTrouble(KIND, path.toString(), false, reason));
+        return space.scarcity().or(groupCommit::diskProblem).or(() -> journalLoss).map(reason -> new LogTrouble(KIND, path.toString(), false, reason));
     }
 
     Path path() {

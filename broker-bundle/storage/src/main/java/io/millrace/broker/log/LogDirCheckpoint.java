@@ -132,12 +132,12 @@ final class LogDirCheckpoint {
             }
         }
         FlushPlan<SegmentedLog> plan = FlushPlan.of(backlogs, fewSynced);
-        plan.synced().forEach(log -> log.flush().run());
+        plan.synced().forEach(log -> log.flush().sync());
         for (List<SegmentedLog> portion : plan.journaled()) {
             List<Long> ends = portion.stream().map(SegmentedLog::endOffset).toList();
-            portion.forEach(log -> log.flush().request());
+            portion.forEach(log -> log.commits().request());
             for (int i = 0; i < ends.size(); i++) {
-                portion.get(i).flush().awaitRequested(ends.get(i));
+                portion.get(i).commits().awaitRequested(ends.get(i));
             }
         }
         return backlogs.stream().anyMatch(backlog -> backlog.bytes() > FlushPlan.FEW_BYTES);

@@ -160,7 +160,7 @@ final class LogFiles {
     /** Before any lock is taken: the journal may have to wait for this log. A crash now leaves the log as it is, or without some of its end. */
     private void announceCut(long offset) {
         try {
-            flush.announceCut(offset);
+            flush.beginTruncation(offset);
         } catch (IOException e) {
             throw new KafkaStorageException(partition + ": cannot truncate to offset " + offset + " now: " + e, e);
         }
@@ -171,8 +171,8 @@ final class LogFiles {
         locks.flushing().lock();
         locks.appending().lock();
         try {
-            flush.giveUp(known);
-            flush.run();
+            flush.abortWaitsAbove(known);
+            flush.sync();
             availability.check();
             try {
                 return cut.call();
@@ -183,7 +183,7 @@ final class LogFiles {
             locks.appending().unlock();
             locks.flushing().unlock();
             locks.renaming().unlock();
-            flush.tell();
+            flush.notifyWaiters();
         }
     }
 
@@ -245,12 +245,12 @@ final class LogFiles {
         }
         cutAt.accumulateAndGet(Math.min(known, end), Math::min);
         segments.replace(old, active);
-        flush.forget(old);
-        flush.includes(active);
+        flush.dirty().removeAll(old);
+        flush.dirty().add(active);
         checkpoint.forget(old);
         checkpoint.cutTo(Math.min(known, end), replay);
         offsets.cutTo(end);
-        flush.cutTo(active);
+        flush.endTruncation(active);
         manifest.truncatedTo(Math.min(known, end));
         return old;
     }
@@ -279,7 +279,7 @@ final class LogFiles {
                 // First what may fail: a segment that is taken out and is not behind the start leaves a hole, and who reads there reads nothing for ever.
                 segment.retire();
                 segments.remove(segment);
-                flush.forget(List.of(segment));
+                flush.dirty().removeAll(List.of(segment));
                 checkpoint.forget(List.of(segment));
                 gone.add(segment);
                 offsets.startAt(Math.max(offsets.start(), segments.first().baseOffset()));
@@ -327,7 +327,7 @@ final class LogFiles {
         locks.flushing().lock();
         locks.appending().lock();
         try {
-            flush.forget(old);
+            flush.dirty().removeAll(old);
             checkpoint.forget(old);
             segments.replace(old, with);
         } finally {
@@ -347,7 +347,7 @@ final class LogFiles {
         locks.flushing().lock();
         locks.appending().lock();
         try {
-            flush.run();
+            flush.sync();
             availability.check();
             checkpoint.store(true);
             before = place.folder();

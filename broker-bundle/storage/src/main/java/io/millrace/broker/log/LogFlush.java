@@ -1,104 +1,78 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.file.DurableFile;
-import io.millrace.broker.log.journal.Journal;
-import io.millrace.broker.log.journal.Journaled;
+import io.millrace.broker.log.journal.JournaledLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 
 /**
- * Brings what was appended to a log to stable storage, and tells those who wait for it: into the folder's journal, or by an fsync of the log's own files,
- * one at a time, so that a waiter is only told of bytes that were covered. Thread-safe; what is said to be guarded by {@code appending} is called with
- * the log's lock held.
+ * Advances a log's durable offset, by a {@link #sync} of its segments or through the journal.
+ *
+ * <pre>
+ * synced offset &lt;= durable offset &lt;= end offset
+ * </pre>
+ *
+ * <p>The records between the first two are durable only in the journal. They get there in three steps: {@link #stage}
+ * at the append, and {@link #beginCommit} and {@link #endCommit} around the journal's write.
+ *
+ * <p>Thread-safe, except where a method needs one of the {@link LogLocks}.
  */
-final class LogFlush implements Journaled {
+final class LogFlush implements JournaledLog {
 
-    /** What a log has at a moment: the segment's bytes up to there, the log's records up to there. */
-    record Reached(LogFlush log, Segment segment, int position, long target) {
+    /** Whether a {@link GroupCommit} has the log in its queue. */
+    final AtomicBoolean isQueued = new AtomicBoolean();
+    /** Whether a {@link GroupCommit} has a timer for the log. */
+    final AtomicBoolean hasTimer = new AtomicBoolean();
 
-        /** It is in the journal, durably. */
-        void committed(long nanos) {
-            log.committed(this, nanos);
-        }
-    }
-
-    private final TopicPartition partition;
+    private final int partition;
     private final Uuid topicId;
     private final LogPlace place;
     private final Segments segments;
     private final LogOffsets offsets;
     private final DurableOffset durable;
     private final Availability availability;
-    private final ReentrantLock flushing;
-    private final ReentrantLock appending;
-    /** Guarded by {@code appending}; the last one is appended to. */
-    private final List<Segment> unflushed = new ArrayList<>();
-    private final AtomicBoolean queued = new AtomicBoolean();
-    private final AtomicBoolean timed = new AtomicBoolean();
+    private final ReentrantLock syncLock;
+    /** Guards all changes of what follows. */
+    private final ReentrantLock appendLock;
 
-    /** Up to where the log's own files are on stable storage; the journal may have more. Written with {@code appending} held. */
-    private volatile long synced;
-    /** Guarded by {@code appending}. */
-    private final JournaledEnd journaled = new JournaledEnd();
+    private final DirtySegments dirty = new DirtySegments();
+    private final JournalCursor cursor = new JournalCursor();
     private final CommitPath path = new CommitPath();
+    private volatile long syncedOffset;
 
-    LogFlush(TopicPartition partition, Uuid topicId, LogPlace place, Segments segments, LogOffsets offsets, DurableOffset durable,
-            Availability availability, LogLocks locks) {
-        this.partition = partition;
+    LogFlush(
+            TopicPartition partition,
+            Uuid topicId,
+            LogPlace place,
+            Segments segments,
+            LogOffsets offsets,
+            DurableOffset durable,
+            Availability availability,
+            LogLocks locks) {
+        this.partition = partition.partition();
         this.topicId = topicId;
         this.place = place;
         this.segments = segments;
         this.offsets = offsets;
         this.durable = durable;
         this.availability = availability;
-        this.flushing = locks.flushing();
-        this.appending = locks.appending();
+        this.syncLock = locks.flushing();
+        this.appendLock = locks.appending();
     }
 
-    /** No log's: the end of a queue of those that wait. */
-    static LogFlush end() {
-        return new LogFlush(null, null, null, null, null, null, null, LogLocks.create());
+    /** While the log opens: its first segment is empty and durable, so even the first append can be journaled. */
+    void created(Segment first) {
+        cursor.advance(new LogPosition(first, 0, first.baseOffset()));
     }
 
-    /** Guarded by {@code appending}: bytes of the segment may not be on disk. */
-    void includes(Segment segment) {
-        if (!unflushed.contains(segment)) {
-            unflushed.add(segment);
-        }
-    }
-
-    /** Guarded by {@code appending}: they are no longer part of the log. */
-    void forget(Collection<Segment> gone) {
-        unflushed.removeAll(gone);
-    }
-
-    /** The log's first segment is there, empty and on stable storage: what follows can be journaled. */
-    void beginIn(Segment empty) {
-        journaled.reaches(empty, 0, empty.baseOffset());
-    }
-
-    /** What a start found. */
-    void begin(long offset) {
-        synced = offset;
+    /** While the log opens: its segments are known to be synced up to the offset. */
+    void recovered(long offset) {
+        syncedOffset = offset;
         durable.set(offset);
-    }
-
-    long durableOffset() {
-        return durable.get();
-    }
-
-    /** Up to where the log's own files are on stable storage: at most {@link #durableOffset}. */
-    long syncedOffset() {
-        return synced;
     }
 
     @Override
@@ -108,336 +82,239 @@ final class LogFlush implements Journaled {
 
     @Override
     public int partition() {
-        return partition.partition();
+        return partition;
     }
 
     @Override
     public boolean isSynced(long offset) {
-        return synced >= offset || offset > offsets.end() || availability.isDeleted();
+        return syncedOffset >= offset || offset > offsets.end() || availability.isDeleted();
     }
 
-    @Override
-    public void sync() {
-        run();
+    long syncedOffset() {
+        return syncedOffset;
     }
 
-    /** Bytes that are not on stable storage; {@link Integer#MAX_VALUE} if the journal cannot take them, and 0 if there is nothing to be done. */
-    int backlog() {
-        if (durable.get() >= offsets.end()) {
-            return 0;
-        }
-        appending.lock();
-        try {
-            if (!availability.isOnline() || durable.get() >= offsets.end()) {
-                return 0;
-            }
-            Segment active = segments.active();
-            boolean canFollow = journaled.isIn(active) && place.dir().groupCommit().hasJournal();
-            return canFollow ? Math.max(1, active.bytes() - journaled.position()) : Integer.MAX_VALUE;
-        } finally {
-            appending.unlock();
-        }
+    long durableOffset() {
+        return durable.get();
     }
 
-    /** Blocks until what was requested up to the offset is on stable storage, or never will be. */
-    void awaitRequested(long offset) {
-        if (durable.get() >= offset) {
-            return;
-        }
-        try {
-            durable.await(offset, () -> check(offset));
-        } catch (KafkaStorageException | NotLeaderOrFollowerException never) {
-            // Whoever took the log offline, or cut it, has told why.
-        } catch (InterruptedException nobodyDoesThat) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /**
-     * Guarded by {@code appending}: these batches were just appended, for one who will ask for them to be durable. If they cannot be put into the journal's
-     * round while they are at hand, {@link #commit(GroupCommit, Journal, List, SegmentSyncer)} reads them back.
-     */
-    void stage(Segment active, long baseOffset, long endOffset, ByteBuffer batches) {
-        path.appended(batches.remaining());
-        if (!path.isDirect()) {
-            journaled.stage(this, place.dir().groupCommit(), active, active.bytes() - batches.remaining(), baseOffset, endOffset, batches);
-        }
-    }
-
-    /** Soon, with whatever was appended by then. */
-    void request() {
-        if (durable.get() < offsets.end()) {
-            place.dir().groupCommit().request(this);
-        }
-    }
-
-    /** Likewise, maybe on the calling thread. */
-    void commit() {
-        if (durable.get() < offsets.end()) {
-            place.dir().groupCommit().commit(this);
-        }
-    }
-
-    /** What no acknowledgement waits for goes to disk by the topic's own rules. */
-    void requestInTime(long end, LogLimits limit) {
-        if (end - durable.get() >= limit.flushRecords()) {
-            try {
-                await(end);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new KafkaStorageException(partition + ": the node is shutting down; the appended records may not be on disk", e);
-            }
-        } else if (limit.flushMs() < Long.MAX_VALUE) {
-            place.dir().groupCommit().requestIn(this, limit.flushMs());
-        }
-    }
-
-    /** Requests it and waits, unless that much is on disk. */
-    void await(long offset) throws InterruptedException {
-        if (durable.get() < offset) {
-            request();
-            if (!durable.await(offset, () -> check(offset))) {
-                throw cutOff(offset);
-            }
-        }
-    }
-
-    /** Throws if it will never be durable. */
-    private void check(long offset) {
-        availability.check();
-        if (offset > offsets.end()) {
-            throw cutOff(offset);
-        }
-    }
-
-    private NotLeaderOrFollowerException cutOff(long offset) {
-        return new NotLeaderOrFollowerException(partition + ": the records before offset " + offset
-                + " were truncated, because this node now follows another leader");
-    }
-
-    /** Likewise, for who does not wait itself, see {@link PartitionLog#whenDurable}. */
-    boolean whenDurable(long offset, Runnable then) {
-        if (durable.get() >= offset) {
-            return false;
-        }
-        request();
-        return durable.whenReached(offset, () -> check(offset), then);
-    }
-
-    /**
-     * The log will end at the offset, or before: what the journal has behind it is void, durably on return, and nothing is journaled until {@link #cutTo}.
-     * Blocks; called with none of the log's locks held.
-     */
-    void announceCut(long offset) throws IOException {
-        stopJournaling(true);
-        try {
-            place.dir().groupCommit().cut(this, offset);
-        } catch (IOException | RuntimeException e) {
-            stopJournaling(false);
-            throw e;
-        }
-    }
-
-    private void stopJournaling(boolean stop) {
-        appending.lock();
-        try {
-            if (stop) {
-                journaled.stop();
-            } else {
-                journaled.resume();
-            }
-        } finally {
-            appending.unlock();
-        }
-    }
-
-    /** Whoever waits for what is behind the offset is told, by {@link #tell}, that it is cut off: also if it becomes durable before it is. */
-    void giveUp(long offset) {
-        durable.giveUp(offset);
-    }
-
-    /** The log ends with that segment, all of it on stable storage. With all locks held; {@link #tell} follows, without them. */
-    void cutTo(Segment active) {
-        synced = active.endOffset();
-        journaled.resume();
-        journaled.reaches(active, active.bytes(), active.endOffset());
-        durable.set(active.endOffset());
-    }
-
-    boolean markTimed() {
-        return timed.compareAndSet(false, true);
-    }
-
-    void unmarkTimed() {
-        timed.set(false);
-    }
-
-    boolean markQueued() {
-        return queued.compareAndSet(false, true);
-    }
-
-    void unmarkQueued() {
-        queued.set(false);
-    }
-
-    /** Whether its commits bypass the journal at present. */
+    /** Returns whether its commits bypass the journal at present. */
     boolean isSyncedDirectly() {
         return path.isDirect();
     }
 
-    /**
-     * Puts what was appended up to now into the journal's round, or asks for an fsync if it is not for the journal: the first time after a segment was
-     * begun, and large ones. By whoever has the turn to commit.
-     *
-     * @param folder  whose journal it is
-     * @param inRound gets this if it waits for the journal
-     * @return false if the round is full: nothing was done
-     */
-    boolean commit(GroupCommit folder, Journal journal, List<Reached> inRound, SegmentSyncer<LogFlush> flushers) {
-        unmarkQueued();
-        Reached newly;
-        long from;
-        int begin;
-        appending.lock();
+    DirtySegments dirty() {
+        return dirty;
+    }
+
+    /** Changes when the log moves to another directory. */
+    GroupCommit groupCommit() {
+        return place.dir().groupCommit();
+    }
+
+    /** Returns the bytes that a commit would journal: 0 if none is needed, {@link Integer#MAX_VALUE} if it needs a sync. */
+    int backlog() {
+        if (!needsCommit()) {
+            return 0;
+        }
+        appendLock.lock();
         try {
-            if (!availability.isOnline() || durable.get() == offsets.end()) {
-                return true;
-            }
-            if (place.dir().groupCommit() != folder) {
-                // It was moved meanwhile. What it got since is not in this folder, nor would a start look for it here.
-                place.dir().groupCommit().request(this);
-                return true;
+            if (!needsCommit()) {
+                return 0;
             }
             Segment active = segments.active();
-            newly = new Reached(this, active, active.bytes(), offsets.end());
-            from = journaled.offset();
-            begin = journaled.position();
-            if (!journaled.isIn(active) || !journal.wants(newly.position - begin)) {
-                flushers.request(this);
-                return true;
-            }
-            path.commitStarted(folder.directSyncBytes());
-            if (begin == newly.position) {
-                // In this round, or written with one before.
-                inRound.add(newly);
-                return true;
-            }
-            journaled.join();
+            boolean canJournal = cursor.isIn(active) && groupCommit().hasJournal();
+            return canJournal ? Math.max(1, active.bytes() - cursor.get().position()) : Integer.MAX_VALUE;
         } finally {
-            appending.unlock();
+            appendLock.unlock();
         }
-        Journal.Room room = null;
+    }
+
+    /** Journals the batches of the last append from memory, which spares their commit a read. Needs the append lock. */
+    void stage(long baseOffset, ByteBuffer batches) {
+        int bytes = batches.remaining();
+        path.appended(bytes);
+        LogPosition end = end();
+        if (!path.isDirect()
+                && cursor.canStage(end.segment(), end.position() - bytes)
+                && groupCommit().stage(this, baseOffset, end.offset(), batches)) {
+            cursor.advance(end);
+        }
+    }
+
+    /**
+     * Starts a commit of all appends so far. The caller must {@linkplain JournalCommit#addTo add} it to the journal.
+     *
+     * @return empty if no commit is needed, or if it was passed on because this journal cannot take it
+     */
+    Optional<JournalCommit> beginCommit(GroupCommit caller) {
+        appendLock.lock();
         try {
-            room = journal.add(this, from, newly.target, newly.position - begin, space -> newly.segment.readInto(space, begin));
-            if (room == Journal.Room.TAKEN) {
-                inRound.add(newly);
-            } else {
-                // It stays in its place in the queue.
-                queued.set(true);
+            if (!needsCommit()) {
+                return Optional.empty();
             }
+            if (caller != groupCommit()) {
+                // The log has moved, and its recovery would not read the former directory's journal.
+                groupCommit().request(this);
+                return Optional.empty();
+            }
+            JournalCommit commit = new JournalCommit(this, cursor.get(), end());
+            if (!cursor.isIn(segments.active()) || !caller.fitsJournal(commit.unstagedBytes())) {
+                caller.requestSync(this);
+                return Optional.empty();
+            }
+            path.commitStarted(caller.directSyncBytes());
+            cursor.setCopying(commit.unstagedBytes() > 0);
+            return Optional.of(commit);
+        } finally {
+            appendLock.unlock();
+        }
+    }
+
+    /** Ends the copy of a commit's unstaged batches. */
+    void endCopy(LogPosition end, boolean succeeded) {
+        appendLock.lock();
+        try {
+            cursor.setCopying(false);
+            if (succeeded) {
+                cursor.advance(end);
+            }
+        } finally {
+            appendLock.unlock();
+        }
+    }
+
+    /** The journal has made the log durable up to the offset. A sync may have been faster. */
+    void endCommit(long offset, long writeNanos) {
+        appendLock.lock();
+        try {
+            if (availability.isOnline() && offset > durable.get()) {
+                groupCommit().times().flushed(writeNanos, offset - durable.get());
+                advanceDurable(offset);
+            }
+        } finally {
+            appendLock.unlock();
+        }
+        notifyWaiters();
+    }
+
+    /** Syncs all appends so far. A failure takes the log offline, because what is on the disk is then unknown. */
+    @Override
+    public void sync() {
+        syncLock.lock();
+        try {
+            Optional<DirtySegments.Sync> sync = beginSync();
+            if (sync.isEmpty()) {
+                return;
+            }
+            runTimed(sync.get());
+            endSync(sync.get());
         } catch (IOException | RuntimeException e) {
-            // Moved or closed meanwhile, or the file is damaged: the fsync will tell.
-            flushers.request(this);
+            availability.fail("cannot be synced to disk", e);
+        } catch (Error e) {
+            availability.fail("cannot be synced to disk", new IOException(e));
+            throw e;
         } finally {
-            joined(room == Journal.Room.TAKEN ? newly : null);
+            syncLock.unlock();
         }
-        return room != Journal.Room.NEXT_ROUND;
+        notifyWaiters();
     }
 
-    private void joined(Reached newly) {
-        appending.lock();
+    private Optional<DirtySegments.Sync> beginSync() {
+        appendLock.lock();
         try {
-            journaled.joined();
-            if (newly != null) {
-                journaled.reaches(newly.segment, newly.position, newly.target);
+            if (!availability.isOnline() || syncedOffset == offsets.end()) {
+                return Optional.empty();
+            }
+            path.commitStarted(groupCommit().directSyncBytes());
+            Segment active = segments.active();
+            return Optional.of(dirty.beginSync(end(), !cursor.isIn(active) && syncedOffset <= active.baseOffset()));
+        } finally {
+            appendLock.unlock();
+        }
+    }
+
+    private void runTimed(DirtySegments.Sync sync) throws IOException {
+        GroupCommit commits = groupCommit();
+        long records = Math.max(0, sync.end().offset() - durable.get());
+        long start = System.nanoTime();
+        commits.pendingSyncs().started(this, start);
+        try {
+            sync.run(place.folder());
+        } finally {
+            commits.pendingSyncs().ended(this);
+        }
+        commits.times().flushed(System.nanoTime() - start, records);
+    }
+
+    private void endSync(DirtySegments.Sync sync) {
+        appendLock.lock();
+        try {
+            dirty.endSync(sync);
+            syncedOffset = sync.end().offset();
+            cursor.advance(sync.end());
+            if (syncedOffset >= durable.get()) {
+                advanceDurable(syncedOffset);
             }
         } finally {
-            appending.unlock();
+            appendLock.unlock();
         }
     }
 
-    private void committed(Reached done, long nanos) {
-        appending.lock();
+    /**
+     * Durably cancels the journal's entries from the offset on, and journals nothing until {@link #endTruncation}. The
+     * caller must hold none of the log's locks, because the journal may have to sync this log first.
+     */
+    void beginTruncation(long offset) throws IOException {
+        withAppendLock(cursor::suspend);
         try {
-            long before = durable.get();
-            if (availability.isOnline() && done.target > before) {
-                place.dir().groupCommit().times().flushed(nanos, done.target - before);
-                durableUpTo(done.target);
-            }
-        } finally {
-            appending.unlock();
+            groupCommit().truncate(this, offset);
+        } catch (IOException | RuntimeException e) {
+            withAppendLock(cursor::resume);
+            throw e;
         }
-        tell();
     }
 
-    /** Those who read first: a producer that is told may ask for its record at once, in a session that must know then that there is one. */
-    void tell() {
+    /** Fails the waits for records that are about to be truncated. {@link #notifyWaiters} must follow. */
+    void abortWaitsAbove(long offset) {
+        durable.abortWaitsAbove(offset);
+    }
+
+    /** The log now ends with this segment, which is synced. Needs all locks, and {@link #notifyWaiters} must follow. */
+    void endTruncation(Segment active) {
+        syncedOffset = active.endOffset();
+        cursor.resume();
+        cursor.advance(new LogPosition(active, active.bytes(), active.endOffset()));
+        durable.set(active.endOffset());
+    }
+
+    /** Readers come first, because a producer may fetch its record as soon as it is acknowledged. */
+    void notifyWaiters() {
         offsets.tell();
         durable.signal();
     }
 
-    /** Guarded by {@code appending}. In this order: whoever hears that it is durable may read it. */
-    private void durableUpTo(long target) {
-        offsets.durable(target);
-        durable.set(target);
+    /** In this order, so that a record that is seen as durable is also readable. */
+    private void advanceDurable(long offset) {
+        offsets.durable(offset);
+        durable.set(offset);
     }
 
-    /** Fsyncs what was appended up to now, and tells those who wait. An error takes the log offline: what is on disk is unknown then. */
-    void run() {
-        flushing.lock();
-        PendingSyncs pendingSyncs = place.dir().groupCommit().pendingSyncs();
+    private boolean needsCommit() {
+        return availability.isOnline() && durable.get() < offsets.end();
+    }
+
+    private LogPosition end() {
+        Segment active = segments.active();
+        return new LogPosition(active, active.bytes(), offsets.end());
+    }
+
+    private void withAppendLock(Runnable action) {
+        appendLock.lock();
         try {
-            List<Segment> dirty;
-            Reached whole;
-            long before;
-            boolean created;
-            appending.lock();
-            try {
-                if (!availability.isOnline() || synced == offsets.end()) {
-                    return;
-                }
-                Segment active = segments.active();
-                whole = new Reached(this, active, active.bytes(), offsets.end());
-                path.commitStarted(place.dir().groupCommit().directSyncBytes());
-                dirty = List.copyOf(unflushed);
-                before = durable.get();
-                created = dirty.size() > 1 || !journaled.isIn(active) && synced <= active.baseOffset();
-            } finally {
-                appending.unlock();
-            }
-            long began = System.nanoTime();
-            pendingSyncs.started(this, began);
-            for (Segment segment : dirty) {
-                segment.flush();
-            }
-            if (created) {
-                for (Segment segment : dirty) {
-                    RollMarker.delete(place.folder(), segment.baseOffset());
-                }
-                DurableFile.syncFolder(place.folder().path());
-            }
-            place.dir().groupCommit().times().flushed(System.nanoTime() - began, whole.target - before);
-            appending.lock();
-            try {
-                unflushed.removeAll(dirty.subList(0, dirty.size() - 1));
-                synced = whole.target;
-                journaled.reaches(whole.segment, whole.position, whole.target);
-                if (whole.target >= durable.get()) {
-                    durableUpTo(whole.target);
-                }
-            } finally {
-                appending.unlock();
-            }
-        } catch (IOException | RuntimeException e) {
-            availability.fail("cannot be synced to disk", e);
-        } catch (Error e) {
-            // Whoever waits is told.
-            availability.fail("cannot be synced to disk", new IOException(e));
-            throw e;
+            action.run();
         } finally {
-            pendingSyncs.ended(this);
-            flushing.unlock();
+            appendLock.unlock();
         }
-        tell();
     }
 }

@@ -70,7 +70,7 @@ final class LogMove {
             }
             log.checkpoint().write();
             // The log may have been there before, and have been cut since.
-            to.groupCommit().cut(log.flush(), 0);
+            to.groupCommit().truncate(log.flush(), 0);
             copyBeside(copy);
             syncCopied();
             synchronized (this) {

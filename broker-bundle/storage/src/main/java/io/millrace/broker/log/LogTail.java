@@ -61,7 +61,7 @@ final class LogTail {
         if (segments.isEmpty()) {
             Segment first = addSegment(startOffset);
             DurableFile.syncFolder(place.folder().path());
-            flush.beginIn(first);
+            flush.created(first);
         }
         offsets.endAt(segments.active().endOffset());
     }
@@ -118,7 +118,7 @@ final class LogTail {
 
     /** Somebody will ask for what was written last to be durable; it begins at that offset. */
     void stage(MemoryRecords written, long first) {
-        flush.stage(segments.active(), first, offsets.end(), written.buffer());
+        flush.stage(first, written.buffer());
     }
 
     /** Whether the active segment has batches that could not be noted. */
@@ -162,7 +162,7 @@ final class LogTail {
     private Segment addSegment(long baseOffset) throws IOException {
         Segment segment = emptyAt(baseOffset);
         segments.add(segment);
-        flush.includes(segment);
+        flush.dirty().add(segment);
         return segment;
     }
 }

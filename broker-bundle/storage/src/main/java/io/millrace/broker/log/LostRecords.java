@@ -1,6 +1,6 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.journal.JournalContent;
+import io.millrace.broker.log.journal.JournalEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -34,11 +34,11 @@ final class LostRecords {
     }
 
     private final Path folder;
-    private final List<JournalContent.Stretch> journaled;
+    private final List<JournalEntry> journaled;
     private boolean incomplete;
 
     /** @param journaled in the order of writing */
-    LostRecords(Path folder, List<JournalContent.Stretch> journaled) {
+    LostRecords(Path folder, List<JournalEntry> journaled) {
         this.folder = folder;
         this.journaled = journaled;
     }
@@ -104,7 +104,7 @@ final class LostRecords {
 
     private boolean restore(long until, Target target) throws IOException {
         long before = target.endOffset();
-        for (JournalContent.Stretch stretch : journaled) {
+        for (JournalEntry stretch : journaled) {
             if (stretch.endOffset() > target.endOffset() && stretch.baseOffset() < until) {
                 restore(stretch, until, target);
             }
@@ -120,7 +120,7 @@ final class LostRecords {
      * A batch that was damaged before it was journaled, when it was read from the log's own file, is not given back, nor what is behind it in its stretch.
      * Nor is one of an earlier leader than the last batch that is there: it was cut off.
      */
-    private void restore(JournalContent.Stretch stretch, long until, Target target) throws IOException {
+    private void restore(JournalEntry stretch, long until, Target target) throws IOException {
         // Offsets that are missing in a stretch never were in the log: it followed a compacted one.
         boolean lostSome = stretch.baseOffset() > target.endOffset();
         try {

@@ -13,7 +13,7 @@ final class RecordDeletion {
     static long deleteBefore(SegmentedLog log, long offset, long now) {
         if (log.limits().tiered() && log.flush().durableOffset() < offset) {
             // After a power loss the log would skip to the offset, without the state that the lost records leave.
-            log.flush().run();
+            log.flush().sync();
         }
         try {
             long start = log.files().deleteBefore(offset);

@@ -1,6 +1,5 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.LogFlush.Reached;
 import io.millrace.broker.log.WritebackPacer.Chunk;
 import io.millrace.broker.log.file.SyncFileRange;
 import java.util.List;
@@ -22,9 +21,10 @@ final class SegmentWriteback implements AutoCloseable {
     }
 
     /** Called after each write to the journal by the thread that commits, but not after {@link #close}. */
-    void committed(List<Reached> logs) {
-        for (Reached log : logs) {
-            pacer.committed(log.segment(), log.segment().writeback(), log.position());
+    void committed(List<JournalCommit> commits) {
+        for (JournalCommit commit : commits) {
+            LogPosition end = commit.end();
+            pacer.committed(end.segment(), end.segment().writeback(), end.position());
         }
         pacer.endCommit(busy.get()).ifPresent(this::submit);
     }

@@ -41,6 +41,7 @@ final class SegmentedLog implements PartitionLog {
     private final LogOffsets offsets;
     private final Availability availability;
     private final LogFlush flush;
+    private final CommitRequests commits;
     private final LogCheckpoint checkpoint;
     private final ProducerSnapshots snapshots;
     private final LogReplay replay;
@@ -80,6 +81,7 @@ final class SegmentedLog implements PartitionLog {
         DurableOffset durable = new DurableOffset();
         this.availability = new Availability(partition, place, durable, offsets);
         this.flush = new LogFlush(partition, topicId, place, segments, offsets, durable, availability, locks);
+        this.commits = new CommitRequests(partition, flush, durable, offsets, availability);
         this.snapshots = new ProducerSnapshots(folder);
         this.checkpoint = new LogCheckpoint(locks, segments, states, snapshots, epochs, offsets, flush, availability);
         this.replay = new LogReplay(segments, states, epochs);
@@ -109,12 +111,12 @@ final class SegmentedLog implements PartitionLog {
         }
         segments.all().forEach(segment -> segment.aborted().suspect(new MarkersInLog(partition, segments, segment)));
         for (Segment segment : segments.from(known.clean() ? found : Math.max(0, known.recoveryPoint() - 1))) {
-            flush.includes(segment);
+            flush.dirty().add(segment);
             if (segment != segments.active()) {
                 checkpoint.seal(segment);
             }
         }
-        flush.begin(known.clean() ? found : Math.min(known.recoveryPoint(), found));
+        flush.recovered(known.clean() ? found : Math.min(known.recoveryPoint(), found));
         checkpoint.begin(flush.durableOffset(), known.endOffset());
         manifest.recovered();
         boolean restored = lost.restore(tail, limits, clock.millis(), manifest::sealedShort);
@@ -129,7 +131,7 @@ final class SegmentedLog implements PartitionLog {
             tail.skipTo(known.startOffset());
         }
         if (restored || !known.clean()) {
-            flush.run();
+            flush.sync();
         }
         offsets.startAt(Math.min(Math.max(known.startOffset(), segments.first().baseOffset()), offsets.end()));
         offsets.advance(offsets.end());
@@ -175,7 +177,7 @@ final class SegmentedLog implements PartitionLog {
         }
         if (!waits) {
             offsets.tell();
-            flush.requestInTime(appended.lastOffset() + 1, limit);
+            commits.applyFlushSettings(appended.lastOffset() + 1, limit);
         }
         return appended;
     }
@@ -287,7 +289,7 @@ final class SegmentedLog implements PartitionLog {
         }
         if (!waits) {
             offsets.tell();
-            flush.requestInTime(end, limit);
+            commits.applyFlushSettings(end, limit);
         }
         return end;
     }
@@ -332,14 +334,14 @@ final class SegmentedLog implements PartitionLog {
     @Override
     public void requestDurable() {
         if (!isCached(offsets.end())) {
-            flush.request();
+            commits.request();
         }
     }
 
     @Override
     public void commit() {
         if (!isCached(offsets.end())) {
-            flush.commit();
+            commits.commit();
         }
     }
 
@@ -350,7 +352,7 @@ final class SegmentedLog implements PartitionLog {
             requestDurable();
             commitment.await(offset);
         } else if (!isCached(offset)) {
-            flush.await(offset);
+            commits.await(offset);
         }
     }
 
@@ -361,7 +363,7 @@ final class SegmentedLog implements PartitionLog {
             requestDurable();
             return commitment.whenCommitted(offset, then);
         }
-        return !isCached(offset) && flush.whenDurable(offset, then);
+        return !isCached(offset) && commits.whenDurable(offset, then);
     }
 
     @Override
@@ -576,6 +578,10 @@ final class SegmentedLog implements PartitionLog {
         return files;
     }
 
+    CommitRequests commits() {
+        return commits;
+    }
+
     LogFlush flush() {
         return flush;
     }
@@ -608,7 +614,7 @@ final class SegmentedLog implements PartitionLog {
 
     /** Writes what makes the next start quick, and ends. Whether it could be written, the checkpoint tells. */
     void close() {
-        flush.run();
+        flush.sync();
         try {
             checkpoint.complete();
             replica.storeManifest();

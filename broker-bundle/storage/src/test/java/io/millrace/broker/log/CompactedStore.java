@@ -134,7 +134,7 @@ final class CompactedStore implements AutoCloseable {
 
     CleanerStatus clean() throws InterruptedException {
         for (PartitionLog log : store.logs()) {
-            ((SegmentedLog) log).flush().run();
+            ((SegmentedLog) log).flush().sync();
         }
         cleaner.cleanNow();
         return cleaner.status();

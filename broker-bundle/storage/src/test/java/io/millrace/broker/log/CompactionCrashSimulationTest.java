@@ -174,7 +174,7 @@ class CompactionCrashSimulationTest {
                 end(8);
                 put(-1);
             }
-            ((SegmentedLog) log).flush().run();
+            ((SegmentedLog) log).flush().sync();
             int number = Integer.parseInt(live.getFileName().toString());
             Path before = folder.resolve(number + "-before");
             Path after = folder.resolve(number + "-after");

@@ -29,7 +29,7 @@ class CrashRecoveryTest {
     private static final long PRODUCER = 7;
     /** Nothing happens in the background. */
     private static final LogStoreConfig CONFIG = new LogStoreConfig(
-            Map.of(), Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 0, Journal.LEAST_BYTES);
+            Map.of(), Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 0, Journal.MIN_BYTES);
 
     private final CompactedStore.HandClock clock = new CompactedStore.HandClock();
     private final SimulatedDisk disk = new SimulatedDisk(clock::millis);

@@ -62,7 +62,7 @@ class DurableOffsetTest {
     void whoeverWaitsForWhatIsCutOffIsToldAndNobodyElse() {
         listen(5, "five");
         listen(9, "nine");
-        durable.giveUp(5);
+        durable.abortWaitsAbove(5);
         durable.signal();
         assertThat(told).containsExactly("nine");
         durable.set(5);
@@ -84,7 +84,7 @@ class DurableOffsetTest {
         while (waiting.getState() != Thread.State.WAITING) {
             Thread.onSpinWait();
         }
-        durable.giveUp(5);
+        durable.abortWaitsAbove(5);
         durable.set(9);
         durable.signal();
         assertThat(reached.get()).isFalse();

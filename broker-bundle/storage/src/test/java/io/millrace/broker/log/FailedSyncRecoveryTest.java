@@ -38,7 +38,7 @@ class FailedSyncRecoveryTest {
                 for (int i = 0; i < 40; i++) {
                     commit(log, i + "x".repeat(10_000));
                 }
-                log.flush().run();
+                log.flush().sync();
                 assertThat(log.availability().reason()).get().asString().contains("cannot be synced to disk");
             }
             disk.freePool();
@@ -54,6 +54,7 @@ class FailedSyncRecoveryTest {
     void aJournalThatCannotBeWrittenIsReportedAndTheSegmentsTakeOver() {
         try (LogStore store = open(directory)) {
             SegmentedLog log = journaledLog(store);
+            commit(log, "journaled");
             assertThat(store.troubles()).isEmpty();
             while (store.troubles().isEmpty()) {
                 append(log, "interrupted");
@@ -67,7 +68,7 @@ class FailedSyncRecoveryTest {
 
             assertThat(store.troubles()).singleElement().satisfies(trouble -> {
                 assertThat(trouble.isOffline()).isFalse();
-                assertThat(trouble.reason()).contains("journal-1 cannot be written", "restart");
+                assertThat(trouble.reason()).contains("journal-10000000001 cannot be written", "restart");
             });
         }
         assertRecovered(directory);
@@ -93,7 +94,7 @@ class FailedSyncRecoveryTest {
 
     private void commit(SegmentedLog log, String value) {
         append(log, value);
-        log.flush().request();
+        log.commits().request();
         log.dir().groupCommit().runPending();
         assertThat(log.flush().durableOffset()).isEqualTo(acknowledged.size());
     }

@@ -145,7 +145,8 @@ class FollowerLogTest {
         compactLeader();
         SegmentedLog follower = (SegmentedLog) follower();
         Path ownFile = follower.files().segments().active().logFile();
-        while (follower.flush().syncedOffset() == follower.flush().durableOffset()) {
+        // A power failure takes the whole segment only if none of it is synced.
+        while (follower.endOffset() == 0 || follower.flush().syncedOffset() > 0) {
             follower.restartAt(0);
             while (follower.endOffset() < leader.endOffset()) {
                 follower.appendAsReplica(fetch(leader, follower.endOffset(), 300), true);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.broker.log.PartitionLog.Origin;
-import io.millrace.broker.log.journal.JournalContent;
+import io.millrace.broker.log.journal.JournalReplay;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -104,12 +104,10 @@ class GroupCommitTest {
     void whatNobodyWaitsForIsReadAsSoonAsWhatIsBeforeItIsOnDisk() {
         SegmentedLog log = (SegmentedLog) create(0);
         append(log);
-        Segment active = log.files().segments().active();
-        LogFlush.Reached underWay = new LogFlush.Reached(log.flush(), active, active.bytes(), 1);
         log.append(LogFixture.plain(Compression.NONE, "acks=1"), Origin.CLIENT, 0, false);
         assertThat(log.highWatermark()).as("nothing is on disk").isZero();
 
-        underWay.committed(1);
+        log.flush().endCommit(1, 1);
         assertThat(log.highWatermark()).isEqualTo(2);
         log.append(LogFixture.plain(Compression.NONE, "acks=1"), Origin.CLIENT, 0, false);
         assertThat(log.highWatermark()).isEqualTo(3);
@@ -119,15 +117,13 @@ class GroupCommitTest {
     void whatSomebodyWaitsForIsNotReadBeforeItIsOnDisk() {
         SegmentedLog log = (SegmentedLog) create(0);
         append(log);
-        Segment active = log.files().segments().active();
-        LogFlush.Reached underWay = new LogFlush.Reached(log.flush(), active, active.bytes(), 1);
         log.append(LogFixture.plain(Compression.NONE, "acks=1"), Origin.CLIENT, 0, false);
         append(log);
         log.append(LogFixture.plain(Compression.NONE, "acks=1"), Origin.CLIENT, 0, false);
 
-        underWay.committed(1);
+        log.flush().endCommit(1, 1);
         assertThat(log.highWatermark()).isBetween(1L, 2L);
-        log.flush().run();
+        log.flush().sync();
         assertThat(log.highWatermark()).isEqualTo(4);
     }
 
@@ -139,7 +135,7 @@ class GroupCommitTest {
         try (LogStore other = LogStore.open(quiet, withoutCheckpoints, Clock.systemUTC())) {
             PartitionLog log = other.create(orders, topicId, LogConfig.of(Map.of()), 0);
             // At first there is no journal.
-            while (JournalContent.read(quiet).of(topicId, 0).isEmpty()) {
+            while (JournalReplay.read(quiet).of(topicId, 0).isEmpty()) {
                 appendAndCommit(log);
             }
             long from = log.endOffset();
@@ -150,7 +146,7 @@ class GroupCommitTest {
             log.awaitDurable(append(log));
             append(log);
             log.awaitDurable(append(log));
-            assertThat(JournalContent.read(quiet).of(topicId, 0)).filteredOn(stretch -> stretch.baseOffset() >= from)
+            assertThat(JournalReplay.read(quiet).of(topicId, 0)).filteredOn(stretch -> stretch.baseOffset() >= from)
                     .extracting(stretch -> stretch.baseOffset() - from, stretch -> stretch.endOffset() - from)
                     .containsExactly(tuple(0L, 1L), tuple(1L, 2L), tuple(2L, 5L), tuple(5L, 6L), tuple(6L, 7L));
         }

@@ -56,7 +56,7 @@ class LogDeletionTest {
             log.append(LogFixture.plain(Compression.NONE, VALUE), Origin.CLIENT, 0, false);
             appended.countDown();
             if (syncs) {
-                log.flush().run();
+                log.flush().sync();
             }
         }
     }

@@ -120,7 +120,7 @@ class LogDirCheckpointTest {
     @Test
     void whatStandsBesideManyLogsIsWrittenSomeAtATime() {
         appendToAll("again", 4);
-        logs.forEach(log -> log.flush().run());
+        logs.forEach(log -> log.flush().sync());
         runCheckpoint();
         assertThat(count(LogDirCheckpointTest::isCovered)).isEqualTo(MOST_WRITTEN);
         runCheckpoint();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.broker.log.LogDirStatus.Replica;
-import io.millrace.broker.log.LogFlush.Reached;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.journal.Journal;
 import io.millrace.testing.Seed;
@@ -166,19 +165,19 @@ class LogDirsTest {
 
     @Test
     void aLogThatIsMovedWhileItsRecordsAreOnTheWayToTheJournalIsMadeDurableInTheNewFolder() throws Exception {
-        try (LogStore store = open(one, two); Journal slow = new Journal(Files.createDirectory(folder.resolve("slow")), Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
-                SegmentSyncer<LogFlush> flushers = new SegmentSyncer<>(LogThreads.PLATFORM, LogFlush::run)) {
+        try (LogStore store = open(one, two); Journal slow = new Journal(Files.createDirectory(folder.resolve("slow")), Journal.MIN_BYTES, Executors.newSingleThreadExecutor())) {
+            await("a journal file", () -> slow.isReady(1));
             SegmentedLog log = (SegmentedLog) create(store, 0);
             append(log, "a");
             log.append(Batches.of("b"), Origin.CLIENT, 0, true);
-            List<Reached> round = new ArrayList<>();
-            assertThat(log.flush().commit(log.dir().groupCommit(), slow, round, flushers)).isTrue();
-            assertThat(round).singleElement().satisfies(reached -> assertThat(reached.target()).isEqualTo(2));
+            JournalCommit commit = log.flush().beginCommit(log.dir().groupCommit()).orElseThrow();
+            assertThat(commit.addTo(slow)).isTrue();
+            assertThat(commit.end().offset()).isEqualTo(2);
             store.move(partition(0), two);
             await("the log to be moved", () -> log.dir().path().equals(two));
             append(log, "c");
             // Now the first folder's disk is done.
-            round.getFirst().committed(1);
+            log.flush().endCommit(2, 1);
             append(log, "d");
             assertThat(log.highWatermark()).isEqualTo(4);
         }

@@ -63,7 +63,8 @@ final class LogFixture {
             copy(clean, crashed);
             Files.deleteIfExists(crashed.resolve(".kafka_cleanshutdown"));
             // What the log's own files tell is what is tested.
-            Files.deleteIfExists(crashed.resolve("journal-1"));
+            Files.deleteIfExists(crashed.resolve("journal-10000000001"));
+            Files.deleteIfExists(crashed.resolve(".journal-10000000001.expected"));
             Files.writeString(crashed.resolve("recovery-point-offset-checkpoint"), "0\n1\n" + PARTITION.topic() + " " + PARTITION.partition() + " " + durable + "\n");
         }
         return content;

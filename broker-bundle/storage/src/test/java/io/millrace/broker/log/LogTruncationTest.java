@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.log.PartitionLog.Appended;
 import io.millrace.broker.log.PartitionLog.Origin;
-import io.millrace.broker.log.journal.JournalContent;
+import io.millrace.broker.log.journal.JournalReplay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ class LogTruncationTest {
     void waitersForTruncatedRecordsAreNotified() throws Exception {
         append(0, "stays");
         // Pretend that a flush is queued, so that the record does not become durable before the truncation.
-        log.flush().markQueued();
+        log.flush().isQueued.set(true);
         log.append(Batches.of("goes"), Origin.CLIENT, 0, true);
         AtomicBoolean notified = new AtomicBoolean();
         assertThat(log.whenDurable(2, () -> notified.set(true))).isTrue();
@@ -241,7 +241,7 @@ class LogTruncationTest {
         assertThat(valuesAfterStart(copy("cut"), base)).containsExactly("old 0", "old 1", "old 2", "old 3");
         append(4, "new 0");
         append(4, "new 1");
-        log.flush().run();
+        log.flush().sync();
         List<String> expected = List.of("old 0", "old 1", "old 2", "old 3", "new 0", "new 1");
         Path withoutMarker = copy("without the truncation marker in its journal");
         assertThat(valuesAfterStart(copy("appended"), base)).isEqualTo(expected);
@@ -286,9 +286,9 @@ class LogTruncationTest {
         awaitJournal();
         append(0, "not journaled yet");
         long end = log.endOffset();
-        log.flush().announceCut(end - 1);
+        log.flush().beginTruncation(end - 1);
         log.awaitDurable(end);
-        assertThat(JournalContent.read(directory.resolve("store")).of(LogFixture.ID, LogFixture.PARTITION.partition()))
+        assertThat(JournalReplay.read(directory.resolve("store")).of(LogFixture.ID, LogFixture.PARTITION.partition()))
                 .isNotEmpty()
                 .allSatisfy(range -> assertThat(range.endOffset()).isLessThan(end));
     }

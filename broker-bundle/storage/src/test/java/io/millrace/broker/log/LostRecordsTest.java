@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.file.OffsetCheckpoint;
 import io.millrace.broker.log.journal.Journal;
-import io.millrace.broker.log.journal.Journaled;
+import io.millrace.broker.log.journal.JournaledLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,7 +31,7 @@ class LostRecordsTest {
     private Path folder;
 
     /** The log of the fixture, as a journal knows it; its own file never has anything. */
-    private static final class Unsynced implements Journaled {
+    private static final class Unsynced implements JournaledLog {
 
         @Override
         public Uuid topicId() {
@@ -80,7 +80,7 @@ class LostRecordsTest {
     /** Leaves a journal with these, each a stretch of one record, from offset 1 on. */
     private void journal(ByteBuffer... batches) throws IOException {
         Unsynced log = new Unsynced();
-        try (Journal journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor())) {
+        try (Journal journal = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor())) {
             while (!journal.isReady(1)) {
                 LockSupport.parkNanos(100_000);
             }

@@ -38,7 +38,7 @@ class PendingSyncsTest {
             // The first commit syncs the segment, and the second goes through the journal.
             for (int i = 0; i < 2; i++) {
                 log.append(LogFixture.plain(Compression.NONE, "x"), Origin.CLIENT, 0, true);
-                log.flush().request();
+                log.commits().request();
                 commits.runPending();
                 threads.awaitExecutors();
             }

@@ -141,7 +141,7 @@ class PowerLossSimulationTest {
         switch (random.nextInt(22)) {
             case 21 -> burst(0);
             case 20 -> cut(number);
-            case 0 -> log(number).flush().run();
+            case 0 -> log(number).flush().sync();
             case 1 -> log(number).checkpoint().write();
             case 4 -> log(number).dir().checkpoint().run(random.nextInt(2));
             case 2 -> log(number).deleteBefore(random.nextLong(log(number).startOffset(), log(number).highWatermark() + 1));

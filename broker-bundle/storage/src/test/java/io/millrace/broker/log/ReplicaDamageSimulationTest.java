@@ -61,7 +61,7 @@ class ReplicaDamageSimulationTest {
                 change(store, log, random);
             }
             copyFromLeader(log, log.endOffset() + 10);
-            log.flush().run();
+            log.flush().sync();
             log.dir().checkpoint().run();
             log.dir().checkpoint().write(Map.of());
             values = LogFixture.values(log);
@@ -109,7 +109,7 @@ class ReplicaDamageSimulationTest {
                 store.applyRetention();
             }
             case 2 -> {
-                log.flush().run();
+                log.flush().sync();
                 log.dir().checkpoint().run();
             }
             default -> copyFromLeader(log, log.endOffset() + random.nextInt(20));

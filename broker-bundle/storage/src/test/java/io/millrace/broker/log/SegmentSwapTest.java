@@ -39,7 +39,7 @@ class SegmentSwapTest {
             node.put(log, 7, 0, "key-1", "aborted");
             node.end(log, 7, ControlRecordType.ABORT);
             node.fill(log);
-            ((SegmentedLog) log).flush().run();
+            ((SegmentedLog) log).flush().sync();
         }
         CompactedStore.copy(live, folder.resolve("before"));
         try (CompactedStore node = new CompactedStore(live, clock)) {

@@ -75,7 +75,7 @@ class WriteCacheTest {
         assertThat(log.storedOffset()).isZero();
 
         log.requestDurable();
-        log.flush().awaitRequested(1);
+        log.commits().awaitRequested(1);
         assertThat(log.storedOffset()).isOne();
     }
 

@@ -38,6 +38,7 @@ class DecidingTest {
         "io.millrace.broker.local.PortableMetadata",
         "io.millrace.broker.local.TaskAssignment",
         "io.millrace.broker.log.CommitPath",
+        "io.millrace.broker.log.journal.JournalSize",
         "io.millrace.broker.log.WritebackPacer",
         "io.millrace.broker.log.ProducerStates",
         "io.millrace.broker.log.clean.Cleaning",

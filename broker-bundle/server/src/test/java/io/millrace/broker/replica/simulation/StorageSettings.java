@@ -44,7 +44,7 @@ record StorageSettings(
                 Duration.ofMillis(oneOf(random, 300, 1_000, 4_000)),
                 Duration.ofDays(1),
                 0,
-                random.nextInt(4) == 0 ? 0 : Journal.LEAST_BYTES);
+                random.nextInt(4) == 0 ? 0 : Journal.MIN_BYTES);
         // With the low load factor the offset map is full after four keys.
         CleanerConfig cleaner = new CleanerConfig(
                 1,

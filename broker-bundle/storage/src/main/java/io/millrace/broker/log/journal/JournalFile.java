@@ -1,153 +1,168 @@
 package io.millrace.broker.log.journal;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of a fixed size that rounds are written to from the beginning to the end, and then again. It is filled with zeros first: a write into what a
- * file has already changes nothing that the file system keeps of it, so that bringing it to stable storage is one write to the disk, where a file that
- * grows needs the file system's own journal, too. Written by one thread.
+ * An open journal file, and the logs that depend on it. It is filled with zeros first, because overwriting allocated
+ * blocks needs no file system transaction. Not thread-safe.
  */
-final class JournalFile {
+final class JournalFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
-    private static final int FILL = 1024 * 1024;
-    /** There DSYNC ends in the drive's cache, and only {@link FileChannel#force} empties that (fcntl's F_FULLFSYNC). */
-    private static final boolean DRIVE_KEEPS_WRITES = System.getProperty("os.name").startsWith("Mac");
+    private static final int ZERO_CHUNK_BYTES = 1024 * 1024;
+    /** On macOS, O_DSYNC stops at the drive's cache. Only {@link FileChannel#force} flushes that. */
+    private static final boolean DSYNC_NEEDS_FORCE =
+            System.getProperty("os.name").startsWith("Mac");
 
-    private final Path path;
-    private final FileChannel channel;
+    private final long number;
     private final long bytes;
-    /** Logs that have something here, and up to which offset; read by others when nothing is written any more. */
-    private final Map<Journaled, Long> logs = new HashMap<>();
+    private final FileChannel channel;
+    private final FrameBuilder emptyFrame = new FrameBuilder(FrameFormat.BLOCK_BYTES);
+    private final Map<JournaledLog, Long> endOffsets = new HashMap<>();
     private long generation;
+    private long sequence;
     private long position;
-    private long number;
-    private long recordBytes;
-    private boolean cuts;
+    private long unpaddedBytes;
+    private boolean hasTruncations;
 
-    private JournalFile(Path path, FileChannel channel, long bytes) {
-        this.path = path;
-        this.channel = channel;
+    private JournalFile(long number, long bytes, FileChannel channel) {
+        this.number = number;
         this.bytes = bytes;
+        this.channel = channel;
     }
 
-    /** Blocks until the whole file is on the disk. On failure nothing of it remains. */
-    static JournalFile create(Path path, long bytes) throws IOException {
+    /** Returns a durable, empty file. A failure deletes it. */
+    static JournalFile create(JournalDirectory directory, long number, long bytes, long generation) throws IOException {
+        JournalFile file = null;
         try {
-            fill(path, bytes);
-            return new JournalFile(path, open(path), bytes);
+            preallocate(directory.file(number), bytes);
+            file = new JournalFile(number, bytes, open(directory.file(number)));
+            file.reset(generation);
+            directory.register(number);
+            return file;
         } catch (IOException e) {
-            Files.deleteIfExists(path);
+            Utils.closeQuietly(file, "journal file");
+            directory.delete(number);
             throw e;
         }
     }
 
-    private static void fill(Path path, long bytes) throws IOException {
-        try (FileChannel zeros = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer zero = ByteBuffer.allocateDirect((int) Math.min(FILL, bytes));
-            for (long at = 0; at < bytes; ) {
-                at += zeros.write(zero.clear().limit((int) Math.min(FILL, bytes - at)), at);
+    private static void preallocate(Path path, long bytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, CREATE, TRUNCATE_EXISTING, WRITE)) {
+            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZERO_CHUNK_BYTES, bytes));
+            for (long position = 0; position < bytes; ) {
+                zeros.clear().limit((int) Math.min(ZERO_CHUNK_BYTES, bytes - position));
+                position += channel.write(zeros, position);
                 // Commits would wait behind one large fsync.
-                zeros.force(false);
+                channel.force(false);
             }
-            zeros.force(true);
-        }
-        try (FileChannel folder = FileChannel.open(path.getParent(), StandardOpenOption.READ)) {
-            folder.force(true);
+            channel.force(true);
         }
     }
 
-    /** Past the page cache, where the file system can do that: what is written here is read after a crash only. */
+    /** Bypasses the page cache where it can, because the file is read only after a crash. */
     private static FileChannel open(Path path) throws IOException {
-        if (Files.getFileStore(path).getBlockSize() <= JournalRound.BLOCK) {
+        if (Files.getFileStore(path).getBlockSize() <= FrameFormat.BLOCK_BYTES) {
             try {
-                return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+                return FileChannel.open(path, WRITE, DSYNC, ExtendedOpenOption.DIRECT);
             } catch (IOException | UnsupportedOperationException e) {
                 LOG.debug("{}: direct I/O is not available, using the page cache: {}", path, e.toString());
             }
         }
-        return FileChannel.open(path, new OpenOption[] {StandardOpenOption.WRITE, StandardOpenOption.DSYNC});
+        return FileChannel.open(path, WRITE, DSYNC);
     }
 
-    /** What is in it is not needed any more; what is written from now on has that generation, higher than all before. */
-    void begin(long newGeneration) {
+    /**
+     * Discards all frames at once, by writing a single block of the new generation. A larger first write could be torn,
+     * and leave old records without the marker that truncated them.
+     */
+    void reset(long newGeneration) throws IOException {
         generation = newGeneration;
+        sequence = 0;
         position = 0;
-        number = 0;
-        recordBytes = 0;
-        cuts = false;
-        logs.clear();
+        unpaddedBytes = 0;
+        hasTruncations = false;
+        endOffsets.clear();
+        append(emptyFrame);
     }
 
-    boolean has(int room) {
-        return bytes - position >= room;
+    /** Durable on return. */
+    void append(FrameBuilder frame) throws IOException {
+        ByteBuffer blocks = frame.build(generation, sequence);
+        if (!hasRoom(blocks.remaining())) {
+            throw new IllegalStateException("no room for " + blocks.remaining() + " bytes at position " + position);
+        }
+        while (blocks.hasRemaining()) {
+            position += channel.write(blocks, position);
+        }
+        if (DSYNC_NEEDS_FORCE) {
+            channel.force(false);
+        }
+        sequence++;
+        unpaddedBytes += frame.length();
+        hasTruncations |= frame.hasTruncations();
+        endOffsets.putAll(frame.endOffsets());
+    }
+
+    /** Syncs the logs whose segments lack records that are in this file. */
+    void syncLogs() {
+        endOffsets.forEach((log, endOffset) -> {
+            if (!log.isSynced(endOffset)) {
+                log.sync();
+            }
+        });
+    }
+
+    boolean hasUnsyncedRecords() {
+        return endOffsets.entrySet().stream().anyMatch(log -> !log.getKey().isSynced(log.getValue()));
+    }
+
+    boolean hasTruncations() {
+        return hasTruncations;
+    }
+
+    boolean hasRoom(int frameBytes) {
+        return bytes - position >= frameBytes;
     }
 
     boolean isHalfFull() {
         return position > bytes / 2;
     }
 
+    long number() {
+        return number;
+    }
+
     long bytes() {
         return bytes;
     }
 
-    /** Returns what its rounds hold, without their padding. */
-    long recordBytes() {
-        return recordBytes;
+    long unpaddedBytes() {
+        return unpaddedBytes;
     }
 
-    /** The round is on stable storage on return. */
-    void write(JournalRound round) throws IOException {
-        ByteBuffer whole = round.finish(generation, number);
-        long at = position;
-        while (whole.hasRemaining()) {
-            // The rest of a write that was cut off begins at a block, as long as the file system writes whole ones.
-            at += channel.write(whole, at);
-        }
-        if (DRIVE_KEEPS_WRITES) {
-            channel.force(false);
-        }
-        position = at;
-        number++;
-        recordBytes += round.bytes();
-        cuts |= round.hasCuts();
-        logs.putAll(round.ends());
+    int logCount() {
+        return endOffsets.size();
     }
 
-    /** Whether it says of a log that it was cut: needed as long as there are older files, which have what was cut off. */
-    boolean hasCuts() {
-        return cuts;
-    }
-
-    Map<Journaled, Long> logs() {
-        return logs;
-    }
-
-    boolean isNeeded() {
-        return logs.entrySet().stream().anyMatch(log -> !log.getKey().isSynced(log.getValue()));
-    }
-
-    Path path() {
-        return path;
-    }
-
-    void close() throws IOException {
-        channel.close();
-    }
-
-    void delete() throws IOException {
-        channel.close();
-        Files.deleteIfExists(path);
+    /** An error loses nothing, because every write was synced. */
+    @Override
+    public void close() {
+        Utils.closeQuietly(channel, "journal file");
     }
 }

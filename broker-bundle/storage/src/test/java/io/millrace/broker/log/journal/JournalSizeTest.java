@@ -11,13 +11,14 @@ import org.junit.jupiter.api.Test;
 @Tag(Suite.SEEDED)
 class JournalSizeTest {
 
-    private static final int MB = 1 << 20;
+    private static final long MB = 1 << 20;
+    private static final JournalSize SIZE = new JournalSize(Long.MAX_VALUE);
 
     @Test
     void onlyLogsThatFillTheFileWithRecordsGetMoreRoom() {
-        assertThat(JournalSize.rounds(6, 6L * MB, MB)).isEqualTo(36);
+        assertThat(SIZE.fileBytes(6, 6L * MB)).isEqualTo(36 * MB);
         // 1,500 commits of one small record, each padded to a block
-        assertThat(JournalSize.rounds(6, 1_500 * 150, MB)).isEqualTo(6);
+        assertThat(SIZE.fileBytes(6, 1_500 * 150)).isEqualTo(6 * MB);
     }
 
     /** Otherwise files would be created and deleted over and over. */
@@ -27,11 +28,11 @@ class JournalSizeTest {
         for (int load = 0; load < 1_000; load++) {
             int logs = random.nextInt(1, 200);
             double filled = random.nextDouble();
-            int rounds = logs;
+            long bytes = logs * MB;
             for (int file = 0; file < 20; file++) {
-                int next = JournalSize.rounds(logs, (long) (filled * rounds * MB), MB);
-                assertThat(next).isBetween(rounds, logs * JournalSize.ROUNDS_PER_BUSY_LOG);
-                rounds = next;
+                long next = SIZE.fileBytes(logs, (long) (filled * bytes));
+                assertThat(next).isBetween(bytes, MB * logs * JournalSize.FRAMES_PER_BUSY_LOG);
+                bytes = next;
             }
         }
     }

@@ -2,7 +2,6 @@ package io.millrace.broker.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.log.journal.Journal.Room;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,7 +31,7 @@ class JournalTest {
     private final SomeLog log = new SomeLog(3);
 
     /** A log whose bytes tell their offset. */
-    private static final class SomeLog implements Journaled {
+    private static final class SomeLog implements JournaledLog {
 
         private final Uuid topicId = Uuid.randomUuid();
         private final int partition;
@@ -64,22 +63,22 @@ class JournalTest {
             synced = offline ? synced : end;
         }
 
-        Room addTo(Journal journal) throws IOException {
+        boolean addTo(Journal journal) throws IOException {
             long at = end;
-            Room room = journal.add(this, at, at + 1, BYTES, space -> {
+            boolean added = journal.add(this, at, at + 1, BYTES, space -> {
                 for (int i = 0; i < BYTES; i += Long.BYTES) {
                     space.putLong(at);
                 }
                 space.flip();
             });
-            end = room == Room.TAKEN ? at + 1 : at;
-            return room;
+            end = added ? at + 1 : at;
+            return added;
         }
     }
 
     @BeforeEach
     void begin() throws IOException {
-        journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
+        journal = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor());
     }
 
     private void awaitReady() {
@@ -91,7 +90,7 @@ class JournalTest {
     /** Writes a round with one stretch. */
     private void write(SomeLog which) throws IOException {
         awaitReady();
-        assertThat(which.addTo(journal)).isEqualTo(Room.TAKEN);
+        assertThat(which.addTo(journal)).isTrue();
         journal.write();
     }
 
@@ -108,7 +107,7 @@ class JournalTest {
 
     private List<Long> found(SomeLog which) throws IOException {
         List<Long> offsets = new ArrayList<>();
-        for (JournalContent.Stretch stretch : JournalContent.read(folder).of(which.topicId, which.partition)) {
+        for (JournalEntry stretch : JournalReplay.read(folder).of(which.topicId, which.partition)) {
             ByteBuffer bytes = stretch.read();
             assertThat(bytes.remaining()).isEqualTo(BYTES);
             assertThat(stretch.endOffset()).isEqualTo(stretch.baseOffset() + 1);
@@ -120,8 +119,13 @@ class JournalTest {
         return offsets;
     }
 
+    private List<Path> files() throws IOException {
+        JournalDirectory directory = new JournalDirectory(folder);
+        return directory.list().stream().map(directory::file).toList();
+    }
+
     private Path file() throws IOException {
-        List<Path> files = JournalContent.files(folder);
+        List<Path> files = files();
         assertThat(files).hasSize(1);
         return files.getFirst();
     }
@@ -143,7 +147,7 @@ class JournalTest {
     @Test
     void aRoundThatIsFullTakesNoMore() throws IOException {
         awaitReady();
-        while (log.addTo(journal) == Room.TAKEN) {
+        while (log.addTo(journal)) {
             assertThat(log.end).isLessThan(4);
         }
         journal.write();
@@ -163,7 +167,7 @@ class JournalTest {
             }
         }
         assertThat(log.synced).isPositive();
-        assertThat(JournalContent.files(folder)).hasSizeLessThanOrEqualTo(3);
+        assertThat(files()).hasSizeLessThanOrEqualTo(3);
     }
 
     @Test
@@ -176,7 +180,7 @@ class JournalTest {
         }
         write(log);
         assertThat(offsets(log)).contains(1L);
-        assertThat(JournalContent.files(folder)).anySatisfy(file -> assertThat(file).hasSize(2 * small));
+        assertThat(files()).anySatisfy(file -> assertThat(file).hasSize(2 * small));
     }
 
     @Test
@@ -200,7 +204,7 @@ class JournalTest {
         }
         log.sync();
         journal.close();
-        assertThat(JournalContent.files(folder)).isEmpty();
+        assertThat(files()).isEmpty();
     }
 
     @Test
@@ -208,20 +212,20 @@ class JournalTest {
         write(log);
         journal.close();
         assertThat(offsets(log)).containsExactly(0L);
-        journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor());
+        journal = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor());
         SomeLog other = new SomeLog(1);
         write(other);
         assertThat(offsets(log)).containsExactly(0L);
         assertThat(offsets(other)).containsExactly(0L);
-        JournalContent.read(folder).delete();
-        assertThat(JournalContent.files(folder)).isEmpty();
+        JournalReplay.read(folder).delete();
+        assertThat(files()).isEmpty();
     }
 
     @Test
-    void whatIsWrittenWhenTheClockWasPutBackIsNewerNevertheless() throws IOException {
+    void entriesOfALaterRunFollowThoseOfAKeptFile() throws IOException {
         write(log);
         journal.close();
-        journal = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor(), 0);
+        journal = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor());
         write(log);
         assertThat(offsets(log)).containsExactly(0L, 1L);
     }
@@ -241,13 +245,38 @@ class JournalTest {
     }
 
     @Test
+    void aTruncationNeedsNoFileBeforeTheFirstCommit() throws IOException {
+        assertThat(log.addTo(journal)).isFalse();
+        cut(0);
+        assertThat(files()).isEmpty();
+    }
+
+    /** A recycled file has the bytes of old records after its last frame. */
+    @Test
+    void aRecordCannotPassForAFrameOfTheNextGenerations() throws IOException {
+        write(log);
+        Path first = file();
+        long generation = ByteBuffer.wrap(Files.readAllBytes(first)).getLong(FrameFormat.GENERATION_OFFSET);
+        journal.close();
+        journal = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor());
+        write(log);
+        SomeLog victim = new SomeLog(1);
+        FrameBuilder forged = new FrameBuilder(FrameFormat.BLOCK_BYTES);
+        forged.add(victim, 0, 1, 1, _ -> { });
+        try (FileChannel channel = FileChannel.open(files().getLast(), StandardOpenOption.WRITE)) {
+            channel.write(forged.build(generation + 1, 2), 4 * BYTES);
+        }
+        assertThat(JournalReplay.read(folder).of(victim.topicId, victim.partition)).isEmpty();
+    }
+
+    @Test
     void whatIsOnlyAboutToBeWrittenIsForgotten() throws IOException {
+        awaitReady();
         SomeLog other = new SomeLog(3);
         log.addTo(journal);
         other.addTo(journal);
         log.addTo(journal);
         cut(1);
-        assertThat(JournalContent.files(folder)).isEmpty();
         awaitReady();
         journal.write();
         assertThat(offsets(log)).containsExactly(0L);
@@ -278,7 +307,7 @@ class JournalTest {
     }
 
     private void cut(long offset) throws IOException {
-        while (!journal.cut(log, offset)) {
+        while (!journal.truncate(log, offset)) {
             LockSupport.parkNanos(100_000);
         }
         log.end = offset;
@@ -288,8 +317,8 @@ class JournalTest {
     void aWriteThatPowerLossCutOffIsNotThere() throws IOException {
         write(log);
         write(log);
-        int round = JournalRound.HEADER + JournalRound.STRETCH + BYTES;
-        int padded = (round + JournalRound.BLOCK - 1) / JournalRound.BLOCK * JournalRound.BLOCK;
+        int round = FrameFormat.HEADER_BYTES + FrameFormat.ENTRY_HEADER_BYTES + BYTES;
+        int padded = FrameFormat.padded(round);
         damage(padded + round - 1);
         assertThat(offsets(log)).containsExactly(0L);
     }
@@ -299,8 +328,8 @@ class JournalTest {
         for (int i = 0; i < 5; i++) {
             write(log);
         }
-        int round = JournalRound.HEADER + JournalRound.STRETCH + BYTES;
-        int padded = (round + JournalRound.BLOCK - 1) / JournalRound.BLOCK * JournalRound.BLOCK;
+        int round = FrameFormat.HEADER_BYTES + FrameFormat.ENTRY_HEADER_BYTES + BYTES;
+        int padded = FrameFormat.padded(round);
         damage(2 * padded + 8);
         damage(3 * padded + 1);
         assertThat(offsets(log)).containsExactly(0L, 1L, 4L);
@@ -312,14 +341,15 @@ class JournalTest {
         Files.writeString(folder.resolve("journal-8"), "x");
         Files.writeString(folder.resolve("journal-of-mine"), "x");
         assertThat(offsets(log)).isEmpty();
-        try (Journal next = new Journal(folder, Journal.LEAST_BYTES, Executors.newSingleThreadExecutor())) {
+        try (Journal next = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor())) {
             journal = next;
             write(log);
-            assertThat(Files.size(folder.resolve("journal-9"))).isPositive();
+            assertThat(Files.size(folder.resolve("journal-10000000001"))).isPositive();
         }
     }
 
-    private void damage(long position) throws IOException {
+    private void damage(long afterFrameZero) throws IOException {
+        long position = FrameFormat.BLOCK_BYTES + afterFrameZero;
         try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
             channel.read(one, position);

@@ -7,6 +7,7 @@ import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SecuredNode;
 import io.millrace.testing.Suite;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,30 @@ class DiskFindingsIT {
             node.restart(Millrace.home());
 
             assertDegraded(node, "with lost records: payments-0");
+        }
+    }
+
+    /** The topic's partitions must not collide with the journal's files. */
+    @Test
+    void aJournalThatWasDeletedAfterACrashIsReported() throws Exception {
+        try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
+            Path logs = node.data().resolve("broker/logs");
+            succeed(node, "topic", "create", "journal", "--partitions", "3");
+            succeed(node, "produce", "journal", "acknowledged");
+            node.await(
+                    "a journal file",
+                    () -> Stream.of(logs.toFile().list()).anyMatch(name -> name.endsWith(".expected")));
+            node.kill();
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(logs, "journal-???????????")) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
+
+            node.restart(Millrace.home());
+
+            assertDegraded(node, "is missing after an unclean shutdown");
+            assertThat(run(node, "consume", "journal").output()).contains("acknowledged");
         }
     }
 
