@@ -101,12 +101,24 @@ final class RealClients {
                         .mapToInt(known -> known.lastSequence() + 1)
                         .sum());
         List<AppendedBatch.Entry> entries = new ArrayList<>();
-        for (int count = 1 + random.nextInt(4); count > 0; count--) {
+        int count = 1 + random.nextInt(4);
+        while (entries.size() < count || wouldLookLikeRetry(last, producer, sequence, entries.size())) {
             int size = random.nextInt(6) == 0 ? -1 : random.nextInt(random.nextInt(8) == 0 ? 500 : 40);
             entries.add(new AppendedBatch.Entry(random.nextInt(random.nextInt(4) == 0 ? 100 : 8), ++nextId, size));
         }
         long timestamp = logs.settings.hasTimestamps() ? logs.clock.millis() : RecordBatch.NO_TIMESTAMP;
         return new AppendedBatch.Content(kind, producer, sequence, entries, timestamp);
+    }
+
+    /** Unlike a real client, these restart a sequence in the same epoch, and a replica may remember its earlier use. */
+    private static boolean wouldLookLikeRetry(AppendedBatch last, long producer, int sequence, int count) {
+        return producer != RecordBatch.NO_PRODUCER_ID
+                && AppendedBatch.latest(
+                                last,
+                                sent -> sent.producer() == producer
+                                        && sent.sequence() == sequence
+                                        && sent.entries().size() == count)
+                        .isPresent();
     }
 
     private void append(RealReplica leader, AppendedBatch last, AppendedBatch.Content content, boolean acksAll) {
