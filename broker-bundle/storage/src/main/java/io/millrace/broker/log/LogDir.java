@@ -61,13 +61,14 @@ final class LogDir {
     private volatile KafkaStorageException failure;
     /** What the last run left in the journal, as long as a log may ask for it. */
     private volatile JournalReplay journaled;
-    private volatile Optional<String> journalLoss = Optional.empty();
+    private final JournalLoss journalLoss;
 
     private LogDir(Path path, ProcessLock lock, DiskSpace space, FlushTimes times, Journal journal, LogThreads threads) {
         this.path = path;
         this.lock = lock;
         this.space = space;
         this.files = new LogDirFiles(path);
+        this.journalLoss = new JournalLoss(path);
         this.housekeeping = new LogHousekeeping(path, threads);
         this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), checkpointQueue, space, this::suspect);
         this.highWatermarks = new HighWatermarkCheckpoint(path, logs.values());
@@ -118,8 +119,7 @@ final class LogDir {
     LogDirFiles.Found look() throws IOException {
         LogDirFiles.Found found = files.look();
         journaled = JournalReplay.read(path);
-        journalLoss = JournalLoss.find(journaled, found);
-        journalLoss.ifPresent(LOG::error);
+        journalLoss.check(journaled, found);
         checkpoint.begin(found.recoveryPoints());
         highWatermarks.read();
         return found;
@@ -263,7 +263,7 @@ final class LogDir {
         if (failure != null) {
             return Optional.of(new LogTrouble(KIND, path.toString(), true, failure.getMessage() + "; repair or replace its disk, then restart"));
         }
-        return space.scarcity().or(groupCommit::diskProblem).or(() -> journalLoss).map(reason -> new LogTrouble(KIND, path.toString(), false, reason));
+        return space.scarcity().or(groupCommit::diskProblem).or(journalLoss::finding).map(reason -> new LogTrouble(KIND, path.toString(), false, reason));
     }
 
     Path path() {

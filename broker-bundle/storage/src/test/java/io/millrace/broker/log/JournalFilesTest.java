@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -71,17 +72,33 @@ class JournalFilesTest {
     }
 
     @Test
-    void aDeletedFileIsReportedUntilTheNextRestart() throws IOException {
+    void aDeletedFileIsReportedUntilTheOperatorClearsIt() throws IOException {
         Path file = produceAndCrash();
         Files.delete(file);
 
         assertThat(findingsOfNextStart()).singleElement().asString().startsWith(file + " is missing");
+        Path flag = directory.resolve("journal.incomplete");
+        assertThat(findingsOfNextStart()).singleElement().asString().contains("delete " + flag);
+        try (LogStore store = open()) {
+            Files.delete(flag);
+            assertThat(store.troubles()).isEmpty();
+        }
         assertThat(findingsOfNextStart()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, BLOCK, 2 * BLOCK + 1})
+    void aTruncatedFileIsReported(int size) throws IOException {
+        Path file = produceAndCrash();
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), size));
+
+        assertThat(findingsOfNextStart()).singleElement().asString().startsWith(file + " is damaged");
+    }
+
     @Test
-    void anEmptiedFileIsReported() throws IOException {
-        Path file = Files.write(produceAndCrash(), new byte[0]);
+    void aZeroedFileIsReported() throws IOException {
+        Path file = produceAndCrash();
+        Files.write(file, new byte[(int) Files.size(file)]);
 
         assertThat(findingsOfNextStart()).singleElement().asString().startsWith(file + " is damaged");
     }

@@ -2,9 +2,12 @@ package io.millrace.broker.log.journal;
 
 import io.millrace.broker.log.file.DurableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -13,8 +16,8 @@ import java.util.regex.Pattern;
 /**
  * The journal's files in a log directory, by number.
  *
- * <p>A complete {@code journal-N} has an empty marker, {@code .journal-N.expected}. Without it, recovery could not tell a
- * deleted file from one that was never needed. Earlier releases neither write nor delete markers.
+ * <p>A complete {@code journal-N} has a marker with its size, {@code .journal-N.expected}. Without it, recovery could
+ * not tell a deleted file from one that was never needed. Earlier releases neither write nor delete markers.
  */
 record JournalDirectory(Path path) {
 
@@ -57,12 +60,21 @@ record JournalDirectory(Path path) {
     /** Makes the name of a new file durable, and then its marker. */
     void register(long number) throws IOException {
         DurableFile.syncFolder(path);
-        Files.write(marker(number), new byte[0]);
-        DurableFile.syncFolder(path);
+        DurableFile.replace(marker(number), ByteBuffer.wrap(markerContent(number)));
+    }
+
+    /** Returns whether an existing file differs from what its marker says. */
+    boolean contradictsMarker(long number) throws IOException {
+        return isExpected(number) && !Arrays.equals(Files.readAllBytes(marker(number)), markerContent(number));
+    }
+
+    private byte[] markerContent(long number) throws IOException {
+        return ("version=1\nbytes=" + Files.size(file(number)) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Durable on return, because a file that came back after a power failure could restore truncated records. */
     void delete(long number) throws IOException {
+        Files.deleteIfExists(path.resolve(marker(number).getFileName() + ".tmp"));
         if (Files.deleteIfExists(marker(number))) {
             DurableFile.syncFolder(path);
         }

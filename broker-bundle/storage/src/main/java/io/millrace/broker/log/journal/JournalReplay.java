@@ -28,14 +28,17 @@ public final class JournalReplay {
     private final Map<Partition, List<JournalEntry>> entries = new HashMap<>();
     private final List<String> defects = new ArrayList<>();
 
-    private JournalReplay(JournalDirectory directory, List<FileFrames> files) {
+    private JournalReplay(JournalDirectory directory, List<FileFrames> files) throws IOException {
         this.directory = directory;
+        // After a rollback, an earlier release has replayed and deleted the files, but left their markers.
+        boolean areMarkersStale = !files.isEmpty() && isOfEarlierRelease(files.getLast());
         for (FileFrames file : files) {
             oldestFirst.add(file.number());
             file.frames().forEach(frame -> frame.entries().forEach(this::apply));
-            if (!directory.exists(file.number())) {
+            boolean exists = directory.exists(file.number());
+            if (!exists && !areMarkersStale) {
                 defects.add(directory.file(file.number()) + " is missing");
-            } else if (lacksFrames(file)) {
+            } else if (exists && (lacksFrames(file) || directory.contradictsMarker(file.number()))) {
                 defects.add(directory.file(file.number()) + " is damaged");
             }
         }
@@ -71,6 +74,11 @@ public final class JournalReplay {
         } else {
             log.add(entry);
         }
+    }
+
+    private static boolean isOfEarlierRelease(FileFrames file) {
+        return file.frames().stream()
+                .anyMatch(frame -> frame.sequence() == 0 && !frame.entries().isEmpty());
     }
 
     /** A frame is written only once the one before it is durable, so a crash leaves no gap. */

@@ -336,6 +336,20 @@ class JournalTest {
     }
 
     @Test
+    void aMarkerIsStaleOnceAnEarlierReleaseHasWrittenAJournal() throws IOException {
+        write(log);
+        journal.close();
+        Files.delete(file());
+        assertThat(JournalReplay.read(folder).defects()).hasSize(1);
+        FrameBuilder first = new FrameBuilder(FrameFormat.BLOCK_BYTES);
+        first.add(log, 1, 2, 1, _ -> { });
+        try (FileChannel channel = FileChannel.open(folder.resolve("journal-1"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.write(first.build(7, 0));
+        }
+        assertThat(JournalReplay.read(folder).defects()).isEmpty();
+    }
+
+    @Test
     void aFileOfSomethingElseIsNotTakenForAJournal() throws IOException {
         Files.writeString(folder.resolve("journal-7"), "x".repeat(10_000));
         Files.writeString(folder.resolve("journal-8"), "x");

@@ -90,6 +90,8 @@ class DiskFindingsIT {
 
             assertDegraded(node, "is missing after an unclean shutdown");
             assertThat(run(node, "consume", "journal").output()).contains("acknowledged");
+            Files.delete(logs.resolve("journal.incomplete"));
+            node.await("a healthy node", () -> run(node, "status").exitCode() == 0);
         }
     }
 
