@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,6 +126,31 @@ class DamagedReplicasTest {
             assertThat(leader(cluster.partition("cached"))).isEqualTo(-1);
             cluster.start(2);
             cluster.assertValues("cached", cached);
+        }
+    }
+
+    @Test
+    void nodesThatLostTheirJournalWaitForTheIntactReplica() throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 3, Map.of())) {
+            cluster.create("orders", List.of(1, 2, 3), Map.of());
+            List<String> values = new ArrayList<>(cluster.write("orders", "old", 10, 10));
+            Map<Integer, Path> snapshots = new HashMap<>();
+            for (int node : List.of(2, 3)) {
+                Path marker = cluster.data(node).resolve("logs/.journal-10000000001.expected");
+                await(() -> Files.exists(marker));
+                snapshots.put(node, cluster.backUp(node));
+            }
+            values.addAll(cluster.write("orders", "new", 10, 10));
+            cluster.crash(1, 2, 3);
+            for (int node : List.of(2, 3)) {
+                cluster.restoreRecords(node, snapshots.get(node));
+                Files.delete(cluster.data(node).resolve("logs/journal-10000000001"));
+            }
+
+            cluster.start(2, 3);
+            await(() -> leader(cluster.partition("orders")) == -1);
+            cluster.start(1);
+            cluster.assertValues("orders", values);
         }
     }
 

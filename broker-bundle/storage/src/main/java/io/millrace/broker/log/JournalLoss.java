@@ -21,6 +21,8 @@ final class JournalLoss {
     /** Null if there is nothing to report. */
     private volatile String cause;
 
+    private volatile boolean isNew;
+
     JournalLoss(Path logDirectory) {
         this.flag = logDirectory.resolve("journal.incomplete");
     }
@@ -30,10 +32,16 @@ final class JournalLoss {
         if (!journal.defects().isEmpty() && !allLogsWereClosed(found)) {
             DurableFile.replace(flag, "");
             cause = String.join(" and ", journal.defects());
+            isNew = true;
         } else if (Files.exists(flag)) {
             cause = "an earlier start found a journal file missing or damaged";
         }
         finding().ifPresent(LOG::error);
+    }
+
+    /** Returns whether this start found the loss, so that any log in the directory may lack records. */
+    boolean isNew() {
+        return isNew;
     }
 
     Optional<String> finding() {

@@ -274,6 +274,10 @@ final class LogDir {
         return space;
     }
 
+    JournalLoss journalLoss() {
+        return journalLoss;
+    }
+
     GroupCommit groupCommit() {
         return groupCommit;
     }

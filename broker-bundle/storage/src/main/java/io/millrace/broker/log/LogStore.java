@@ -338,14 +338,15 @@ public final class LogStore implements AutoCloseable {
         return troubles;
     }
 
-    /** The partitions of which this start missed such records, or the whole log. */
+    /** The partitions of which this start missed such records, the whole log, or a part of the journal. */
     public Set<TopicPartition> lostPartitions() {
         Set<TopicPartition> lost = new HashSet<>(vanished);
         lost.addAll(incompleteLogs());
+        dirs.all().stream().filter(dir -> dir.journalLoss().isNew()).forEach(dir -> lost.addAll(partitionsIn(dir.path())));
         return lost;
     }
 
-    /** Those of the {@link #lostPartitions} that have not been deleted. */
+    /** Those of the {@link #lostPartitions} that are known to lack records and have not been deleted. */
     public List<TopicPartition> incompleteLogs() {
         return logs.values().stream().filter(SegmentedLog::lacksRecords).map(SegmentedLog::topicPartition).toList();
     }

@@ -95,6 +95,19 @@ class JournalFilesTest {
         assertThat(findingsOfNextStart()).singleElement().asString().startsWith(file + " is damaged");
     }
 
+    /** The controller then lets none of them lead before it has caught up with an intact replica. */
+    @Test
+    void allLogsCountAsLostAtTheStartThatMissesAFile() throws IOException {
+        Files.delete(produceAndCrash());
+
+        try (LogStore store = open()) {
+            assertThat(store.lostPartitions()).containsExactly(LogFixture.PARTITION);
+        }
+        try (LogStore store = open()) {
+            assertThat(store.lostPartitions()).isEmpty();
+        }
+    }
+
     @Test
     void aZeroedFileIsReported() throws IOException {
         Path file = produceAndCrash();
