@@ -6,6 +6,7 @@ import io.millrace.itest.support.CrashWorkload;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.OperatorActions;
 import io.millrace.itest.support.Pause;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * longer, and {@code -Dseed=N} repeats the same faults.
  */
 @Tag(Suite.FAULTS)
+@SeveralNodes
 class ClusterFaultsIT {
 
     private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", Fault.values().length);

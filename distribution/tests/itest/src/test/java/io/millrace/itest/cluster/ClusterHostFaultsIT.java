@@ -4,6 +4,7 @@ import io.millrace.itest.support.CrashWorkload;
 import io.millrace.itest.support.HostNetwork;
 import io.millrace.itest.support.LoopDisk;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * faults, add {@code -Dmillrace.crash.calm=10}.
  */
 @Tag(Suite.FAULTS)
+@SeveralNodes
 class ClusterHostFaultsIT {
 
     private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", 5);
