@@ -10,10 +10,12 @@ import java.net.URI;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Forwards a request to the leader of the role ("duty") that its resource belongs to. */
 final class RequestForwarder {
@@ -39,6 +41,9 @@ final class RequestForwarder {
 
     private static final String RETRY_HINT =
             "; another node takes over within seconds, so try again, and run 'millrace status' if the error persists";
+
+    private static final Pattern NO_ROUTE =
+            Pattern.compile("\\{\"error_code\":404,\"message\":\"(no resource|nothing is served) at /");
 
     private final PeerNodes peers;
 
@@ -74,12 +79,25 @@ final class RequestForwarder {
         headers.keySet().retainAll(FORWARDED_HEADERS);
         String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
         try {
-            return relocated(
-                    toHttpAnswer(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT)),
-                    call);
+            HttpAnswer answer =
+                    toHttpAnswer(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT));
+            if (lacksRoute(answer)) {
+                throw new HttpError(
+                        503,
+                        PeerNodes.name(leader) + ", the leader for '" + role
+                                + "', is stopping or runs an earlier release without this route; try again, or upgrade it");
+            }
+            return relocated(answer, call);
         } catch (IOException e) {
             throw new HttpError(503, e.getMessage() + "; it is the leader for '" + role + "'" + RETRY_HINT);
         }
+    }
+
+    /** Earlier releases respond like this while they stop. A caller would conclude that its connector was deleted. */
+    private static boolean lacksRoute(HttpAnswer answer) {
+        return answer.status() == 404
+                && NO_ROUTE.matcher(new String(answer.body(), StandardCharsets.UTF_8))
+                        .lookingAt();
     }
 
     /** The leader's own address may be unreachable for the client, so a link uses the one that the client used. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.launch.Framework;
 
 /** Two nodes; node 2 is the leader for the role "painting". */
@@ -86,6 +89,9 @@ class RequestForwarderTest {
 
         @Override
         public HttpAnswer handle(HttpCall call) throws IOException {
+            if (call.query().containsKey("missing")) {
+                throw new HttpError(404, call.query().get("missing").getFirst());
+            }
             try (InputStream body = call.body()) {
                 String echo = "node " + node + ": " + call.method() + " " + call.path() + " " + call.query() + " "
                         + call.headers().get("content-type") + " "
@@ -168,6 +174,24 @@ class RequestForwarderTest {
                 send(first("/pictures")),
                 "node 2 (node2:9092) is unreachable at " + listeners.getLast().address(),
                 "try again");
+    }
+
+    /** The messages are those of the releases with data formats 3 and 2. */
+    @ParameterizedTest
+    @ValueSource(strings = {"no resource at /pictures/1", "nothing is served at /pictures/1"})
+    void aLeaderThatHasWithdrawnItsRoutesIsUnavailable(String message) throws Exception {
+        assertUnavailable(notFoundOnLeader(message), "node 2 (node2:9092)", "is stopping");
+    }
+
+    @Test
+    void aMissingObjectIsStillNotFound() throws Exception {
+        assertThat(notFoundOnLeader("Picture no resource at /pictures/1 not found")
+                        .statusCode())
+                .isEqualTo(404);
+    }
+
+    private HttpResponse<String> notFoundOnLeader(String message) throws IOException, InterruptedException {
+        return send(first("/pictures/1?missing=" + message.replace(" ", "%20")));
     }
 
     @Test
