@@ -26,6 +26,7 @@ import io.millrace.broker.cluster.NodeIdentity;
 import io.millrace.broker.cluster.NodeReadiness;
 import io.millrace.broker.cluster.Rejoin;
 import io.millrace.broker.cluster.StorageEvidence;
+import io.millrace.broker.cluster.UnreportedLoss;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.handler.DescribeQuorum;
@@ -41,6 +42,7 @@ import io.millrace.broker.local.NodeSnapshots;
 import io.millrace.broker.local.SharedCluster;
 import io.millrace.broker.log.LogDirs;
 import io.millrace.broker.log.LogStore;
+import io.millrace.broker.log.LossListener;
 import io.millrace.broker.log.clean.LogCleaner;
 import io.millrace.broker.login.InitialUsers;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -181,9 +183,10 @@ public final class BrokerServer implements Broker, AutoCloseable {
             if (last != null && !formation.hasSeedList()) {
                 mayWait.accept(security, obstacle);
             }
-            LogStore store = opened(parts, LogStore.open(dirs, config.logs(settings), clock));
-            StorageEvidence storage = new StorageEvidence(folder.quorum().getParent(), store);
             boolean rejoins = last == null && Rejoin.isPending(folder.quorum());
+            LossListener losses = last != null || rejoins ? new UnreportedLoss(folder.quorum().getParent())::record : LossListener.NONE;
+            LogStore store = opened(parts, LogStore.open(dirs, config.logs(settings), clock, losses));
+            StorageEvidence storage = new StorageEvidence(folder.quorum().getParent(), store);
             if (last != null || rejoins) {
                 storage.recordRecovery();
             }

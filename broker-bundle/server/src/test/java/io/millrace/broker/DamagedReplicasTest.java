@@ -129,8 +129,9 @@ class DamagedReplicasTest {
         }
     }
 
-    @Test
-    void nodesThatLostTheirJournalWaitForTheIntactReplica() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodesThatLostTheirJournalWaitForTheIntactReplica(boolean firstStartFails) throws Exception {
         try (RestartableCluster cluster = new RestartableCluster(directory, 3, Map.of())) {
             cluster.create("orders", List.of(1, 2, 3), Map.of());
             List<String> values = new ArrayList<>(cluster.write("orders", "old", 10, 10));
@@ -145,6 +146,9 @@ class DamagedReplicasTest {
             for (int node : List.of(2, 3)) {
                 cluster.restoreRecords(node, snapshots.get(node));
                 Files.delete(cluster.data(node).resolve("logs/journal-10000000001"));
+                if (firstStartFails) {
+                    failAfterLogRecovery(cluster, node);
+                }
             }
 
             cluster.start(2, 3);
@@ -152,6 +156,17 @@ class DamagedReplicasTest {
             cluster.start(1);
             cluster.assertValues("orders", values);
         }
+    }
+
+    /** The start history is the first file that a node reads once its logs are open. */
+    private static void failAfterLogRecovery(RestartableCluster cluster, int node) throws IOException {
+        Path history = cluster.data(node).resolve("incarnations");
+        Path aside = Files.move(history, history.resolveSibling("aside"));
+        Files.createDirectory(history);
+        assertThatThrownBy(() -> cluster.start(node)).hasStackTraceContaining("cannot read the start history");
+        Files.delete(history);
+        Files.move(aside, history);
+        assertThat(cluster.data(node).resolve("unreported-unclean-shutdown")).exists();
     }
 
     @Test

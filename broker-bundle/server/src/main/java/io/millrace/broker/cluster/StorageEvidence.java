@@ -37,6 +37,8 @@ public final class StorageEvidence {
 
     /** Persists the findings of log recovery before a clean shutdown could hide them. For cluster members only. */
     public synchronized void recordRecovery() {
+        // First, because a start that fails from here on closes the logs cleanly.
+        loss.record(store.isAsClosed() ? LogCondition.CLEAN : LogCondition.UNCLEAN);
         Set<TopicPartition> found = new HashSet<>(store.lostPartitions());
         try {
             for (Path logDirectory : store.onlineFolders()) {
@@ -52,7 +54,7 @@ public final class StorageEvidence {
             throw new UncheckedIOException("cannot read the start history of the log directories: " + e, e);
         }
         lost = loss.record(found);
-        logCondition = loss.record(store.isAsClosed() ? LogCondition.CLEAN : LogCondition.UNCLEAN);
+        logCondition = loss.condition();
     }
 
     /** Records that this process is about to register. Durable on return. */

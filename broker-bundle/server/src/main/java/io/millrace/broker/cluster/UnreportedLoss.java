@@ -46,6 +46,10 @@ public final class UnreportedLoss {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record the result of log recovery in " + directory + ": " + e, e);
         }
+        return condition();
+    }
+
+    LogCondition condition() {
         return Files.exists(lostRecords)
                 ? LogCondition.DAMAGED
                 : Files.exists(uncleanShutdown) ? LogCondition.UNCLEAN : LogCondition.CLEAN;

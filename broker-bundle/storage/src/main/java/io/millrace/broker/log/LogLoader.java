@@ -45,7 +45,7 @@ final class LogLoader {
         this.maker = maker;
     }
 
-    /** Blocks until all are ready. A folder whose disk does not work is taken offline. @throws IOException if none is left */
+    /** Blocks until all are ready. A folder whose disk does not work is taken offline. */
     void load() throws IOException {
         List<Callable<Void>> openings = new ArrayList<>();
         for (LogDir dir : List.copyOf(dirs)) {
@@ -69,6 +69,10 @@ final class LogLoader {
         }
         found = openings.size();
         LogOpeners.run(openings, Runtime.getRuntime().availableProcessors());
+    }
+
+    /** Deletes the replayed journals, and with them the evidence of a loss. @throws IOException if no log directory is left */
+    void finish() throws IOException {
         for (LogDir dir : dirs) {
             // A log whose topic is not known yet is opened later, and may need the journal.
             if (!unknown.contains(dir)) {

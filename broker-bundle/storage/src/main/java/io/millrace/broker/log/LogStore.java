@@ -54,7 +54,7 @@ public final class LogStore implements AutoCloseable {
     private Set<TopicPartition> vanished = Set.of();
     private volatile long producerExpirationMs;
 
-    private LogStore(LogDirSet dirs, LogDirs where, LogStoreConfig settings, FlushTimes flushTimes, Clock clock) throws IOException {
+    private LogStore(LogDirSet dirs, LogDirs where, LogStoreConfig settings, FlushTimes flushTimes, Clock clock, LossListener losses) throws IOException {
         this.dirs = dirs;
         this.clock = clock;
         this.flushTimes = flushTimes;
@@ -62,7 +62,7 @@ public final class LogStore implements AutoCloseable {
         this.placement = new LogPlacement(dirs, moves, where.cordoned());
         this.retention = new LogRetention(clock);
         this.producerExpirationMs = settings.producerExpiration().toMillis();
-        this.doubles = load(settings);
+        this.doubles = load(settings, losses);
         this.incomplete = dirs.isIncomplete();
     }
 
@@ -81,12 +81,21 @@ public final class LogStore implements AutoCloseable {
         return open(where, settings, clock, LogThreads.PLATFORM);
     }
 
+    /** As above, for a node whose losses must outlive a start that fails. */
+    public static LogStore open(LogDirs where, LogStoreConfig settings, Clock clock, LossListener losses) {
+        return open(where, settings, clock, LogThreads.PLATFORM, losses);
+    }
+
     static LogStore open(LogDirs where, LogStoreConfig settings, Clock clock, LogThreads threads) {
+        return open(where, settings, clock, threads, LossListener.NONE);
+    }
+
+    private static LogStore open(LogDirs where, LogStoreConfig settings, Clock clock, LogThreads threads, LossListener losses) {
         try {
             FlushTimes flushTimes = new FlushTimes();
             LogDirSet dirs = LogDirSet.open(where, settings, flushTimes, threads);
             try {
-                LogStore store = new LogStore(dirs, where, settings, flushTimes, clock);
+                LogStore store = new LogStore(dirs, where, settings, flushTimes, clock, losses);
                 dirs.online().forEach(dir -> dir.start(settings, store::tellOfSpace, () -> store.retention.apply(dir)));
                 return store;
             } catch (IOException | RuntimeException e) {
@@ -98,7 +107,7 @@ public final class LogStore implements AutoCloseable {
         }
     }
 
-    private DoubleLogs load(LogStoreConfig settings) throws IOException {
+    private DoubleLogs load(LogStoreConfig settings, LossListener losses) throws IOException {
         // Until the log's topic is known, which takes a quorum, nothing may be removed by the node's defaults.
         LogConfig usual = LogConfig.of(Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"), settings.topicDefaults());
         LogLoader loader = new LogLoader(dirs.all(), logs, (dir, files, partition, topicId) -> log(dir, files, partition, topicId, usual));
@@ -111,6 +120,8 @@ public final class LogStore implements AutoCloseable {
         closedInOrder = loader.isClean();
         // With a folder that does not work, they may be there.
         vanished = dirs.isIncomplete() ? Set.of() : loader.vanished();
+        losses.recovered(lostPartitions());
+        loader.finish();
         loader.arriving().forEach(arriving -> moves.resume(logs.get(arriving.partition()), arriving));
         return new DoubleLogs(loader.doubles());
     }
@@ -366,6 +377,11 @@ public final class LogStore implements AutoCloseable {
 
     LogDirSet dirSet() {
         return dirs;
+    }
+
+    /** The number of log directories whose journal was incomplete at a start, until the operator clears the finding. */
+    public long incompleteJournals() {
+        return dirs.all().stream().filter(dir -> dir.journalLoss().finding().isPresent()).count();
     }
 
     /** How many of the log folders do not work. */

@@ -1,6 +1,7 @@
 package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.log.PartitionLog.Origin;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JournalFilesTest {
 
     private static final Duration NEVER = Duration.ofDays(1);
+    private static final LogStoreConfig CONFIG = new LogStoreConfig(Map.of(), NEVER, NEVER, NEVER);
     private static final int BLOCK = 4096;
 
     @TempDir
@@ -32,8 +34,7 @@ class JournalFilesTest {
 
     private LogStore open() {
         threads = new ManualCommits();
-        return LogStore.open(
-                LogDirs.of(directory), new LogStoreConfig(Map.of(), NEVER, NEVER, NEVER), Clock.systemUTC(), threads);
+        return LogStore.open(LogDirs.of(directory), CONFIG, Clock.systemUTC(), threads);
     }
 
     /** The first commit syncs the segment. The other three are the journal's frames 1 to 3. */
@@ -105,6 +106,21 @@ class JournalFilesTest {
         }
         try (LogStore store = open()) {
             assertThat(store.lostPartitions()).isEmpty();
+        }
+    }
+
+    @Test
+    void aStartThatCannotRecordTheLossLeavesItForTheNext() throws IOException {
+        Files.delete(produceAndCrash());
+        LossListener failing = lost -> {
+            throw new IllegalStateException(lost.toString());
+        };
+
+        assertThatThrownBy(() -> LogStore.open(LogDirs.of(directory), CONFIG, Clock.systemUTC(), failing))
+                .hasMessage("[" + LogFixture.PARTITION + "]");
+
+        try (LogStore store = open()) {
+            assertThat(store.lostPartitions()).containsExactly(LogFixture.PARTITION);
         }
     }
 
