@@ -14,6 +14,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no working leader. A disk failed, or all their replicas are down."
+      - alert: MillraceRecordsLost
+        expr: millrace_log_incomplete_partitions > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has lost records of {{ $value }} partitions that have no other replica."
+      - alert: MillraceJournalIncomplete
+        expr: millrace_log_incomplete_journals > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The journal of {{ $labels.instance }} was missing or damaged after a crash. Run millrace status on that node."
       - alert: MillraceSlowDisk
         expr: histogram_quantile(0.99, rate(millrace_log_flush_seconds_bucket[5m])) > 0.5
         for: 10m

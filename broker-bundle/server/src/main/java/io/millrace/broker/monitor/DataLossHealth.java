@@ -1,6 +1,9 @@
 package io.millrace.broker.monitor;
 
 import io.millrace.api.health.HealthCheck;
+import io.millrace.api.metrics.Meter;
+import io.millrace.api.metrics.Meters;
+import io.millrace.api.metrics.Tags;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import java.util.List;
@@ -12,17 +15,31 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
 
-    @Override
-    public List<Finding> findings() {
+    private static final Meter PARTITIONS = Meter.gauge(
+            "millrace_log_incomplete_partitions", "Partitions whose only replica lacked synced records at this start.");
+    private static final Meter JOURNALS = Meter.gauge(
+            "millrace_log_incomplete_journals",
+            "Log directories whose journal was missing or damaged after a crash, until the finding is cleared.");
+
+    void register(Meters meters) {
+        meters.gauge(PARTITIONS, Tags.NONE, () -> partitions().size());
+        meters.gauge(JOURNALS, Tags.NONE, () -> (double) metadata.store().incompleteJournals());
+    }
+
+    private List<String> partitions() {
         ClusterImage image = metadata.image();
-        List<String> partitions = metadata.store().incompleteLogs().stream()
+        return metadata.store().incompleteLogs().stream()
                 .filter(partition -> hasOneReplica(image, partition))
                 .map(TopicPartition::toString)
                 .sorted()
                 .toList();
+    }
+
+    @Override
+    public List<Finding> findings() {
         return PartitionFinding.of(
                         "with lost records",
-                        partitions,
+                        partitions(),
                         "records that had been on this node's disk were missing or corrupt at startup, and there is no"
                                 + " other replica; see the node's log, check the disk, and restore a backup or produce"
                                 + " them again. A restart clears this finding")

@@ -66,6 +66,7 @@ class DiskFindingsIT {
             node.restart(Millrace.home());
 
             assertDegraded(node, "with lost records: payments-0");
+            assertGauge(node, "millrace_log_incomplete_partitions", 1);
         }
     }
 
@@ -89,10 +90,17 @@ class DiskFindingsIT {
             node.restart(Millrace.home());
 
             assertDegraded(node, "is missing after an unclean shutdown");
+            assertGauge(node, "millrace_log_incomplete_journals", 1);
+            assertGauge(node, "millrace_log_incomplete_partitions", 0);
             assertThat(run(node, "consume", "journal").output()).contains("acknowledged");
             Files.delete(logs.resolve("journal.incomplete"));
             node.await("a healthy node", () -> run(node, "status").exitCode() == 0);
+            assertGauge(node, "millrace_log_incomplete_journals", 0);
         }
+    }
+
+    private static void assertGauge(SecuredNode node, String name, double value) throws Exception {
+        assertThat(node.succeed("GET", "/metrics", "").lines()).contains(name + " " + value);
     }
 
     private static void assertDegraded(SecuredNode node, String finding) throws Exception {
