@@ -30,6 +30,7 @@ import io.millrace.kernel.pipeline.PipelineResource;
 import io.millrace.kernel.plugin.HotDeploy;
 import io.millrace.kernel.plugin.LivePlugins;
 import io.millrace.kernel.plugin.PluginRules;
+import io.millrace.kernel.status.FailedBundles;
 import io.millrace.kernel.status.PluginsResource;
 import io.millrace.kernel.status.ProbesResource;
 import io.millrace.kernel.status.StatusResource;
@@ -141,6 +142,7 @@ public final class Activator implements BundleActivator {
         }
         context.registerService(HttpResource.class, new SessionResource(door.entrance()), address);
         context.registerService(HealthCheck.class, open, address);
+        context.registerService(HealthCheck.class, new FailedBundles(context), address);
         if (access != null) {
             context.registerService(HttpResource.class, new UsersResource(access), address);
         }

@@ -259,6 +259,9 @@ public final class Platform {
                 throw new StartFailure(StartFailure.message(failed), failed);
             }
             log().warn("bundle {} failed to start: {}; the other bundles keep running", bundle.getSymbolicName(), StartFailure.message(failed), failed);
+            // The kernel turns it into a finding.
+            framework.getBundleContext().registerService(Condition.class, Condition.INSTANCE, new Hashtable<>(Map.of(
+                    Condition.CONDITION_ID, "millrace.bundle.failed", "bundle", String.valueOf(bundle.getSymbolicName()), "cause", StartFailure.message(failed))));
         }
     }
 
