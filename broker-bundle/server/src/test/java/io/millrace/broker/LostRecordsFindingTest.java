@@ -22,7 +22,7 @@ class LostRecordsFindingTest {
 
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 2})
-    void theLossOfTheOnlyCopyIsReportedUntilTheTopicIsDeletedOrTheNodeRestarts(int node) throws Exception {
+    void theLossOfTheOnlyCopyIsReportedUntilTheTopicIsDeletedOrTheNodeRestartsCleanly(int node) throws Exception {
         try (RestartableCluster cluster = new RestartableCluster(directory, node, Map.of())) {
             for (String topic : List.of("emptied", "gone", "intact")) {
                 cluster.create(topic, List.of(node), Map.of());
@@ -37,6 +37,9 @@ class LostRecordsFindingTest {
                 RestartableCluster.delete(cluster.log(node, "replicated"));
             }
             cluster.start(node);
+            // Nobody has seen the finding yet.
+            cluster.stop(node);
+            cluster.start(node);
 
             await(() -> lost(cluster, node).equals(List.of("emptied-0, gone-0")));
             try (Admin admin = cluster.admin()) {
@@ -44,6 +47,11 @@ class LostRecordsFindingTest {
             }
             cluster.create("gone", List.of(node), Map.of());
             await(() -> lost(cluster, node).equals(List.of("emptied-0")));
+            cluster.write("gone", "r", 1, 100);
+
+            cluster.crash(node);
+            cluster.start(node);
+            assertThat(lost(cluster, node)).containsExactly("emptied-0");
 
             cluster.stop(node);
             cluster.start(node);

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
 
     private static final Meter PARTITIONS = Meter.gauge(
-            "millrace_log_incomplete_partitions", "Partitions whose only replica lacked synced records at this start.");
+            "millrace_log_incomplete_partitions", "Partitions whose only replica lacked synced records at startup.");
     private static final Meter JOURNALS = Meter.gauge(
             "millrace_log_incomplete_journals",
             "Log directories whose journal was missing or damaged after a crash, until the finding is cleared.");
@@ -37,12 +37,13 @@ public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
 
     @Override
     public List<Finding> findings() {
+        metadata.store().markIncompleteLogsReported();
         return PartitionFinding.of(
                         "with lost records",
                         partitions(),
                         "records that had been on this node's disk were missing or corrupt at startup, and there is no"
                                 + " other replica; see the node's log, check the disk, and restore a backup or produce"
-                                + " them again. A restart clears this finding")
+                                + " them again. A clean restart clears this finding")
                 .stream()
                 .toList();
     }

@@ -43,7 +43,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 findings,
                 "without a complete replica",
                 incomplete,
-                "every replica that had all acknowledged records has lost some; start all replicas, then elect the"
+                "every replica that had all acknowledged records may have lost some; start all replicas, then elect the"
                         + " longest log with 'millrace cluster elect --unclean'");
         add(
                 findings,

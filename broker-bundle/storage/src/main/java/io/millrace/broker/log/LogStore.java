@@ -48,6 +48,7 @@ public final class LogStore implements AutoCloseable {
     private final OpenSegments openSegments = new OpenSegments(logs::size);
     private final List<Runnable> spaceListeners = new CopyOnWriteArrayList<>();
     private final DoubleLogs doubles;
+    private final IncompleteLogs incompleteLogs;
     /** A log that is nowhere may be in a folder that is not here. */
     private final boolean incomplete;
     private boolean closedInOrder;
@@ -62,6 +63,7 @@ public final class LogStore implements AutoCloseable {
         this.placement = new LogPlacement(dirs, moves, where.cordoned());
         this.retention = new LogRetention(clock);
         this.producerExpirationMs = settings.producerExpiration().toMillis();
+        this.incompleteLogs = new IncompleteLogs(dirs);
         this.doubles = load(settings, losses);
         this.incomplete = dirs.isIncomplete();
     }
@@ -121,6 +123,7 @@ public final class LogStore implements AutoCloseable {
         // With a folder that does not work, they may be there.
         vanished = dirs.isIncomplete() ? Set.of() : loader.vanished();
         losses.recovered(lostPartitions());
+        incompleteLogs.load(knownLosses());
         loader.finish();
         loader.arriving().forEach(arriving -> moves.resume(logs.get(arriving.partition()), arriving));
         return new DoubleLogs(loader.doubles());
@@ -176,6 +179,11 @@ public final class LogStore implements AutoCloseable {
      * @throws KafkaStorageException if the disk refuses one
      */
     public synchronized List<PartitionLog> create(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
+        incompleteLogs.remove(partitions.stream().filter(partition -> !logs.containsKey(partition)).toList());
+        return openOrCreate(partitions, topicId, config);
+    }
+
+    private synchronized List<PartitionLog> openOrCreate(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
         Map<LogDir, List<TopicPartition>> missing = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             SegmentedLog existing = logs.get(partition);
@@ -239,7 +247,7 @@ public final class LogStore implements AutoCloseable {
      */
     public List<PartitionLog> reopen(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
         if (!incomplete) {
-            List<PartitionLog> opened = create(partitions, topicId, config);
+            List<PartitionLog> opened = openOrCreate(partitions, topicId, config);
             partitions.stream().filter(vanished::contains).forEach(partition -> logs.get(partition).replacesLostLog());
             return opened;
         }
@@ -351,15 +359,26 @@ public final class LogStore implements AutoCloseable {
 
     /** The partitions of which this start missed such records, the whole log, or a part of the journal. */
     public Set<TopicPartition> lostPartitions() {
-        Set<TopicPartition> lost = new HashSet<>(vanished);
-        lost.addAll(incompleteLogs());
+        Set<TopicPartition> lost = knownLosses();
         dirs.all().stream().filter(dir -> dir.journalLoss().isNew()).forEach(dir -> lost.addAll(partitionsIn(dir.path())));
         return lost;
     }
 
-    /** Those of the {@link #lostPartitions} that are known to lack records and have not been deleted. */
+    private Set<TopicPartition> knownLosses() {
+        Set<TopicPartition> lost = new HashSet<>(vanished);
+        logs.values().stream().filter(SegmentedLog::lacksRecords).map(SegmentedLog::topicPartition).forEach(lost::add);
+        return lost;
+    }
+
+    /** The logs that are known to lack records, from this start or from one that did not report them. */
     public List<TopicPartition> incompleteLogs() {
-        return logs.values().stream().filter(SegmentedLog::lacksRecords).map(SegmentedLog::topicPartition).toList();
+        return logs.values().stream().filter(log -> log.lacksRecords() || incompleteLogs.contains(log.topicPartition()))
+                .map(SegmentedLog::topicPartition).toList();
+    }
+
+    /** The node's status has shown the {@link #incompleteLogs()}, so a clean shutdown may forget them. */
+    public void markIncompleteLogsReported() {
+        incompleteLogs.markReported();
     }
 
     /** Whether the process before this one closed every log, and each is as it was left or among the {@link #lostPartitions}. */
@@ -403,6 +422,7 @@ public final class LogStore implements AutoCloseable {
     @Override
     public void close() {
         moves.close();
+        incompleteLogs.close();
         dirs.close();
     }
 }

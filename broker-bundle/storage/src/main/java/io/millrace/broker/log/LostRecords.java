@@ -111,7 +111,8 @@ final class LostRecords {
         }
         boolean any = target.endOffset() > before;
         if (any) {
-            LOG.warn("{}: restored offsets {} to {} from the journal", folder, before, target.endOffset() - 1);
+            LOG.warn("{}: restored offsets {} to {} from the journal{}", folder, before, target.endOffset() - 1,
+                    incomplete ? ", except for any that are in neither the log nor the journal" : "");
         }
         return any;
     }

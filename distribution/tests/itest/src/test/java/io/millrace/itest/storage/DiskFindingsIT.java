@@ -64,6 +64,10 @@ class DiskFindingsIT {
             Files.write(node.data().resolve("broker/logs/payments-0/00000000000000000000.log"), new byte[0]);
 
             node.restart(Millrace.home());
+            // The log now has its former length, so the next start finds nothing missing.
+            succeed(node, "produce", "payments", "later");
+            node.kill();
+            node.restart(Millrace.home());
 
             assertDegraded(node, "with lost records: payments-0");
             assertGauge(node, "millrace_log_incomplete_partitions", 1);
