@@ -43,7 +43,7 @@ public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
                         partitions(),
                         "records that had been on this node's disk were missing or corrupt at startup, and there is no"
                                 + " other replica; see the node's log, check the disk, and restore a backup or produce"
-                                + " them again. A clean restart clears this finding")
+                                + " them again. A clean restart clears this finding, unless the log still has a gap")
                 .stream()
                 .toList();
     }

@@ -553,7 +553,6 @@ final class SegmentedLog implements PartitionLog {
 
     /** It replaces a log that had records, and whose directory the start did not find. */
     void replacesLostLog() {
-        LOG.error("{}: the partition's directory was missing at startup, although it had records; this replica starts empty", partition);
         lacksRecords = true;
     }
 
