@@ -18,11 +18,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -154,26 +158,15 @@ public record ClusterJoin(Lineage lineage, int node, List<String> seeds) {
         try (KafkaConnection node = KafkaConnection.connect(PeerLinks.parse(address))) {
             MetadataResponse nodes = (MetadataResponse) node.send(
                     new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9), KAFKA_TIMEOUT);
-            // A node describes only its own id, and a fenced node does not reveal which id that is, so ask for all.
-            List<DescribeConfigsResource> all = nodes.brokers().stream()
-                    .map(broker -> new DescribeConfigsResource()
-                            .setResourceType(ConfigResource.Type.BROKER.id())
-                            .setResourceName(broker.idString())
-                            .setConfigurationKeys(List.of(PEER_LISTENER_SETTING)))
-                    .toList();
-            DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(
-                    new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(all), (short) 4),
-                    KAFKA_TIMEOUT);
-            for (DescribeConfigsResult result : configs.data().results()) {
-                if (!result.configs().isEmpty()
-                        && result.configs().getFirst().value() != null
-                        && !result.configs().getFirst().value().isEmpty()) {
-                    return result.configs().getFirst().value();
-                }
+            Optional<String> found =
+                    describeSetting(node, nodes.brokers().stream().map(Node::id).toList());
+            if (found.isEmpty()) {
+                // Metadata responses omit fenced nodes, and a node is fenced for a while after each restart.
+                found = describeSetting(node, registeredIds(node));
             }
-            throw new IllegalStateException("cannot join " + address
-                    + ": it does not report a peer address. It is fenced (see 'millrace status' there),"
-                    + " is not a Millrace node, or runs a release without cluster support");
+            return found.orElseThrow(() -> new IllegalStateException("cannot join " + address
+                    + ": it does not report a peer address. It is not a Millrace node, was removed from its cluster"
+                    + " (see 'millrace status' there), or runs a release without cluster support"));
         } catch (IOException | RuntimeException e) {
             if (e instanceof IllegalStateException explained) {
                 throw explained;
@@ -191,5 +184,38 @@ public record ClusterJoin(Lineage lineage, int node, List<String> seeds) {
                             + "); use the client address of a running node (its listen setting)",
                     e);
         }
+    }
+
+    /** Returns the ids of all nodes, including fenced ones; none if the server does not support the request. */
+    private static List<Integer> registeredIds(KafkaConnection node) throws IOException {
+        DescribeClusterRequestData request = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
+        try {
+            DescribeClusterResponse cluster =
+                    (DescribeClusterResponse) node.send(new DescribeClusterRequest(request, (short) 2), KAFKA_TIMEOUT);
+            return List.copyOf(cluster.nodes().keySet());
+        } catch (EOFException _) {
+            return List.of();
+        }
+    }
+
+    /** A node describes only its own id and does not reveal which id that is, so this asks for all candidates. */
+    private static Optional<String> describeSetting(KafkaConnection node, List<Integer> ids) throws IOException {
+        if (ids.isEmpty()) {
+            return Optional.empty();
+        }
+        List<DescribeConfigsResource> resources = ids.stream()
+                .map(id -> new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.BROKER.id())
+                        .setResourceName(id.toString())
+                        .setConfigurationKeys(List.of(PEER_LISTENER_SETTING)))
+                .toList();
+        DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(
+                new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(resources), (short) 4),
+                KAFKA_TIMEOUT);
+        return configs.data().results().stream()
+                .flatMap(result -> result.configs().stream())
+                .map(DescribeConfigsResourceResult::value)
+                .filter(value -> value != null && !value.isEmpty())
+                .findFirst();
     }
 }
