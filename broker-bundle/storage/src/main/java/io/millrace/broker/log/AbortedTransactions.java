@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.ArrayList;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class AbortedTransactions {
 
     private static final short VERSION = 0;
-    private static final int ENTRY = 2 + 8 + 8 + 8 + 8;
+    static final int ENTRY = 2 + 8 + 8 + 8 + 8;
 
     /** @param lastStableOffset where it was before the marker */
     record Entry(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {
@@ -57,6 +58,8 @@ final class AbortedTransactions {
     private int stored;
     /** Whether the file is more than these, or something else. */
     private boolean garbled;
+    /** How many entries the file has lost, according to {@link TransactionIndexCount}. */
+    private volatile int missing;
     /** What a recovery took out, since it would find it again in the log. */
     private List<Entry> dropped = List.of();
 
@@ -81,11 +84,28 @@ final class AbortedTransactions {
                 return;
             }
             List<Entry> known = load();
-            if (isGarbled() || !log.confirms(known) || !log.confirms(dropped)) {
+            if (missing > 0 || isGarbled() || !log.confirms(known) || !log.confirms(dropped)) {
                 replace(log);
+            } else if (!known.isEmpty()) {
+                raiseCount();
             }
             dropped = List.of();
             witness = null;
+        }
+    }
+
+    /** Kafka and earlier releases leave no count, and a power failure may leave an old one. */
+    private void raiseCount() {
+        synchronized (writing) {
+            synchronized (this) {
+                try {
+                    if (TransactionIndexCount.read(file) < stored) {
+                        TransactionIndexCount.write(file, stored);
+                    }
+                } catch (IOException e) {
+                    LOG.warn("{}: cannot store the number of its entries: {}", file, e.toString());
+                }
+            }
         }
     }
 
@@ -110,9 +130,10 @@ final class AbortedTransactions {
         // What was added meanwhile is in the log as well.
         List<Entry> more = new ArrayList<>(replayed);
         long last = replayed.isEmpty() ? -1 : replayed.getLast().lastOffset;
-        entries.stream().skip(stored).filter(entry -> entry.lastOffset > last).forEach(more::add);
+        unconfirmed().stream().skip(stored).filter(entry -> entry.lastOffset > last).forEach(more::add);
         entries = List.copyOf(more);
         stored = 0;
+        missing = 0;
         garbled = true;
     }
 
@@ -124,7 +145,11 @@ final class AbortedTransactions {
         if (witness != null) {
             confirm();
         }
-        return unconfirmed();
+        List<Entry> known = unconfirmed();
+        if (missing > 0) {
+            throw new CorruptRecordException(file + " has lost " + missing + " entries while the node was running; restart the node to rebuild it");
+        }
+        return known;
     }
 
     private List<Entry> unconfirmed() {
@@ -135,7 +160,9 @@ final class AbortedTransactions {
     private synchronized List<Entry> load() {
         List<Entry> known = entries;
         if (known == null) {
+            int expected = 0;
             try {
+                expected = TransactionIndexCount.read(file);
                 ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
                 List<Entry> read = new ArrayList<>();
                 while (bytes.remaining() >= ENTRY && bytes.getShort() == VERSION) {
@@ -148,6 +175,7 @@ final class AbortedTransactions {
             } catch (IOException e) {
                 throw new KafkaStorageException(file + " cannot be read: " + e.getMessage(), e);
             }
+            missing = Math.max(0, expected - known.size());
             entries = known;
             stored = known.size();
         }
@@ -179,6 +207,7 @@ final class AbortedTransactions {
                 }
             }
             write(to, from, all.subList(from, all.size()), replaces);
+            TransactionIndexCount.write(to, all.size() + missing);
             synchronized (this) {
                 if (to.equals(file)) {
                     stored = all.size();
@@ -188,7 +217,7 @@ final class AbortedTransactions {
         }
     }
 
-    private static void write(Path file, int from, List<Entry> entries, boolean replaces) throws IOException {
+    static void write(Path file, int from, List<Entry> entries, boolean replaces) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(entries.size() * ENTRY);
         for (Entry entry : entries) {
             bytes.putShort(VERSION).putLong(entry.producerId).putLong(entry.firstOffset).putLong(entry.lastOffset).putLong(entry.lastStableOffset);
@@ -218,9 +247,11 @@ final class AbortedTransactions {
     }
 
     synchronized void clear() throws IOException {
+        TransactionIndexCount.write(file, 0);
         Files.deleteIfExists(file);
         entries = List.of();
         stored = 0;
+        missing = 0;
         garbled = false;
     }
 
@@ -230,6 +261,7 @@ final class AbortedTransactions {
         List<Entry> kept = all.stream().filter(entry -> entry.lastOffset < offset).toList();
         if (kept.size() < all.size()) {
             dropped = all.stream().filter(entry -> entry.lastOffset >= offset).toList();
+            TransactionIndexCount.write(file, kept.size() + missing);
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.truncate((long) kept.size() * ENTRY);
                 channel.force(true);

@@ -98,11 +98,9 @@ final class CleanedFile implements CleanedSegment {
     private void writeIndexes() throws IOException {
         index.build().store(swap.cleaned(".index"), swap.cleaned(".timeindex"));
         Files.write(swap.cleaned(".txnindex"), new byte[0]);
-        AbortedTransactions transactions = new AbortedTransactions(swap.cleaned(".txnindex"));
-        for (Entry entry : aborted) {
-            transactions.add(entry);
+        if (!aborted.isEmpty()) {
+            AbortedTransactions.write(swap.cleaned(".txnindex"), 0, aborted, false);
         }
-        transactions.flush();
     }
 
     private void begin() throws IOException {

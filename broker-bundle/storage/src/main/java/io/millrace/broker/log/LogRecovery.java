@@ -139,7 +139,7 @@ final class LogRecovery {
     }
 
     private void dropIndexes(long base) throws IOException {
-        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", RollMarker.SUFFIX}) {
+        for (String suffix : new String[] {".index", ".timeindex", TransactionIndexCount.SUFFIX, ".txnindex", RollMarker.SUFFIX}) {
             Files.deleteIfExists(folder.path().resolve(PartitionFolder.name(base) + suffix));
         }
     }

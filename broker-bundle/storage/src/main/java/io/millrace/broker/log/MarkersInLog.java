@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a log says of the aborted transactions of one of its segments. It cannot tell whether one is missing in the index without reading all of the
- * segment, nor a transaction's first batch from one that follows it: a file that lost its last entries as a whole, or in which a transaction begins
- * at another of its own batches, is believed.
+ * segment, nor a transaction's first batch from one that follows it: {@link TransactionIndexCount} detects lost entries, and a file in which a
+ * transaction begins at another of its own batches is believed.
  */
 final class MarkersInLog implements AbortedTransactions.Witness {
 
@@ -102,6 +102,7 @@ final class MarkersInLog implements AbortedTransactions.Witness {
                     }
                 }
             } catch (RuntimeException damaged) {
+                ReadFailure.throwUnlessDamage(each.logFile(), damaged);
                 LOG.error("{} is damaged, so the aborted transactions in the rest of it are unknown: {}", each.path(".log"), damaged.getMessage());
             }
         }

@@ -25,7 +25,7 @@ record PartitionFolder(Path path) {
     private static final String EPOCHS = "leader-epoch-checkpoint";
     private static final String GAPS = "offset-gaps";
     private static final String LOG = ".log";
-    private static final List<String> INDEXES = List.of(".index", ".timeindex", ".txnindex", RollMarker.SUFFIX);
+    private static final List<String> INDEXES = List.of(".index", ".timeindex", TransactionIndexCount.SUFFIX, ".txnindex", RollMarker.SUFFIX);
     private static final String SNAPSHOT = ".snapshot";
 
     static String name(long offset) {

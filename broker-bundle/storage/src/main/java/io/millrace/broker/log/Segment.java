@@ -263,7 +263,7 @@ final class Segment {
     }
 
     private void unlinkBeside() throws IOException {
-        for (String suffix : new String[] {".index", ".timeindex", ".txnindex", RollMarker.SUFFIX}) {
+        for (String suffix : new String[] {".index", ".timeindex", TransactionIndexCount.SUFFIX, ".txnindex", RollMarker.SUFFIX}) {
             Files.deleteIfExists(path(suffix));
         }
     }

@@ -64,6 +64,8 @@ final class SegmentSwap {
 
     /** The others, but for the first, are gone. */
     void complete() throws IOException {
+        Path aborted = path(".txnindex");
+        TransactionIndexCount.write(aborted, 0);
         DurableFile.syncFolder(folder.path());
         for (String index : INDEXES) {
             if (Files.exists(path(index + SWAP))) {
@@ -73,8 +75,11 @@ final class SegmentSwap {
         move(path(FILE + SWAP), path(FILE));
         DurableFile.syncFolder(folder.path());
         // Elsewhere it is only there if a transaction was aborted.
-        if (Files.exists(path(".txnindex")) && Files.size(path(".txnindex")) == 0) {
-            Files.delete(path(".txnindex"));
+        long bytes = Files.exists(aborted) ? Files.size(aborted) : 0;
+        if (bytes == 0) {
+            Files.deleteIfExists(aborted);
+        } else {
+            TransactionIndexCount.write(aborted, (int) (bytes / AbortedTransactions.ENTRY));
         }
     }
 

@@ -101,7 +101,7 @@ public class RecoveryFuzzTest {
             if (logsAreWhole) {
                 assertThat(found).as("what is read after damage to %s", damaged).isEqualTo(was.content.values());
                 List<AbortedTransaction> aborted = log.abortedTransactions(0, log.endOffset());
-                // Kafka's format of it has no checksum: entries that are missing as a whole, say, are not missed (TransactionIndexTest has what is).
+                // Kafka's format of it has no checksum: a first offset that moves within its transaction goes unnoticed (see TransactionIndexTest).
                 if (damaged.stream().noneMatch(name -> name.endsWith(".txnindex"))) {
                     assertThat(aborted).as("aborted after damage to %s", damaged).isEqualTo(was.content.aborted());
                 }

@@ -115,9 +115,11 @@ class TransactionIndexTest {
             LogFixture.copy(written, damaged);
             for (Path file : indexes(damaged)) {
                 byte[] bytes = Files.readAllBytes(file);
-                switch (random.nextInt(3)) {
+                switch (random.nextInt(5)) {
                     case 0 -> Files.write(file, java.util.Arrays.copyOf(bytes, bytes.length - 1 - random.nextInt(ENTRY - 1)));
                     case 1 -> Files.write(file, java.util.Arrays.copyOf(bytes, bytes.length + 1 + random.nextInt(3 * ENTRY)));
+                    case 2 -> Files.write(file, java.util.Arrays.copyOf(bytes, random.nextInt(bytes.length / ENTRY) * ENTRY));
+                    case 3 -> Files.delete(file);
                     default -> {
                         random.nextBytes(bytes);
                         Files.write(file, bytes);
