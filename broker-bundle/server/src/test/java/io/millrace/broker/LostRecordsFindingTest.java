@@ -2,13 +2,18 @@ package io.millrace.broker;
 
 import static io.millrace.broker.RestartableCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.health.HealthCheck.Finding;
+import io.millrace.broker.log.PartitionLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +62,32 @@ class LostRecordsFindingTest {
             cluster.start(node);
             cluster.write("emptied", "r", 1, 100);
             assertThat(lost(cluster, node)).isEmpty();
+        }
+    }
+
+    @Test
+    void aStandaloneNodeReportsACorruptBatchThatAReadFinds() throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 1, Map.of())) {
+            cluster.create("orders", List.of(1), Map.of());
+            cluster.write("orders", "r", 3, 100);
+            cluster.stop(1);
+            cluster.start(1);
+            Path segment = cluster.segments(1, "orders").getFirst();
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[100] ^= 1;
+            Files.write(segment, bytes);
+            PartitionLog log = cluster.node(1)
+                    .metadata()
+                    .store()
+                    .log(new TopicPartition("orders", 0))
+                    .orElseThrow();
+
+            assertThatThrownBy(() -> log.read(0, bytes.length, log.endOffset(), true))
+                    .isInstanceOf(CorruptRecordException.class);
+
+            assertThat(cluster.node(1).health().findings())
+                    .extracting(Finding::name)
+                    .contains("damaged on this node");
         }
     }
 

@@ -16,7 +16,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
     public List<Finding> findings() {
         ClusterImage image = metadata.image();
         if (image.nodes().isEmpty()) {
-            return List.of();
+            return damaged();
         }
         List<String> incomplete = new ArrayList<>();
         List<String> underAssigned = new ArrayList<>();
@@ -33,11 +33,6 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 }
             }
         }
-        List<String> damaged = metadata.store().logs().stream()
-                .filter(log -> log.isOnline() && log.replica().damagedFrom().isPresent())
-                .map(ReplicationHealth::damage)
-                .sorted()
-                .toList();
         List<Finding> findings = new ArrayList<>();
         add(
                 findings,
@@ -50,12 +45,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 "below the replication factor",
                 underAssigned,
                 "a replica was on an unregistered node; add a node, or reassign to fewer replicas");
-        add(
-                findings,
-                "damaged on this node",
-                damaged,
-                "records are missing or corrupt; they are copied again as soon"
-                        + " as another replica is in sync; without another replica, the only fix is to delete them");
+        findings.addAll(damaged());
         add(
                 findings,
                 "not started on this node",
@@ -65,6 +55,21 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                         .toList(),
                 "the node cannot create or start these replicas, and retries by itself");
         return findings;
+    }
+
+    private List<Finding> damaged() {
+        List<String> damaged = metadata.store().logs().stream()
+                .filter(log -> log.isOnline() && log.replica().damagedFrom().isPresent())
+                .map(ReplicationHealth::damage)
+                .sorted()
+                .toList();
+        return PartitionFinding.of(
+                        "damaged on this node",
+                        damaged,
+                        "records are missing or corrupt; they are copied again as soon"
+                                + " as another replica is in sync; without another replica, the only fix is to delete them")
+                .stream()
+                .toList();
     }
 
     private static String damage(PartitionLog log) {

@@ -2,6 +2,8 @@ package io.millrace.broker.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -188,6 +190,10 @@ final class LogCheckpoint {
             newEpochs = complete || durable > recoveryPoint ? epochs.unwritten() : null;
         } finally {
             locks.appending().unlock();
+        }
+        if (active.bytes() > 0 && Files.notExists(active.logFile())) {
+            // Writes to a removed file succeed, and so does fsync.
+            throw availability.fail("has lost its active segment", new NoSuchFileException(active.logFile().toString(), null, "removed while in use"));
         }
         if (newEpochs != null) {
             newEpochs.write();

@@ -104,10 +104,9 @@ final class LogDirCheckpoint {
                 continue;
             }
             try {
-                if (log.checkpoint().isOwed()) {
-                    written += log.checkpoint().store(false) ? 1 : 0;
-                }
-                log.replica().storeManifest();
+                boolean wrote = log.checkpoint().isOwed() && log.checkpoint().store(false);
+                wrote |= log.replica().storeManifest();
+                written += wrote ? 1 : 0;
                 if (completed < MOST_COMPLETED && queue.isIdle(log)) {
                     log.checkpoint().complete();
                     completed++;

@@ -77,17 +77,16 @@ final class ReplicaFiles implements ReplicaStorage {
         }
     }
 
-    /** Part of each checkpoint. */
-    void storeManifest() throws IOException {
-        if (isReplica() && manifest.isStale(log.flush().syncedOffset())) {
-            log.files().renaming().lock();
-            try {
-                if (log.isOnline()) {
-                    manifest.store(log.flush().syncedOffset());
-                }
-            } finally {
-                log.files().renaming().unlock();
-            }
+    /** Part of each checkpoint. Returns whether it wrote the file. */
+    boolean storeManifest() throws IOException {
+        if (!manifest.isStale(log.flush().syncedOffset())) {
+            return false;
+        }
+        log.files().renaming().lock();
+        try {
+            return log.isOnline() && manifest.store(log.flush().syncedOffset());
+        } finally {
+            log.files().renaming().unlock();
         }
     }
 
@@ -123,11 +122,11 @@ final class ReplicaFiles implements ReplicaStorage {
 
     /** @return the error for the reader; a retriable one if another replica can take over */
     RuntimeException readFailed(long offset, RuntimeException failure) {
-        if (!isReplica() || !isDamage(failure)) {
+        if (!isDamage(failure)) {
             return failure;
         }
         corrupt(offset, failure);
-        return role.commitTracker().hasOtherCompleteReplica()
+        return isReplica() && role.commitTracker().hasOtherCompleteReplica()
                 ? new NotLeaderOrFollowerException(
                         log.topicPartition() + ": this replica is damaged at offset " + offset
                                 + ", and another one is about to lead",

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that lists a replica's sealed segments with their sizes, so that startup detects one that is missing or
+ * The file that lists a log's sealed segments with their sizes, so that startup detects one that is missing or
  * short. Offsets cannot show that, because compaction and retention also leave gaps.
  *
  * <p>Code that removes or replaces a segment calls {@link #invalidate} first, and the next checkpoint writes the list
@@ -130,10 +130,10 @@ final class SegmentManifest {
         return unsynced != null && unsynced.baseOffset() != listedUntil;
     }
 
-    /** Lists the segments that are completely on stable storage. */
-    void store(long syncedOffset) throws IOException {
+    /** Lists the segments that are completely on stable storage, and returns whether it wrote the file. */
+    boolean store(long syncedOffset) throws IOException {
         if (!isStale(syncedOffset)) {
-            return;
+            return false;
         }
         long until = segments.holding(syncedOffset).baseOffset();
         TreeMap<Long, Long> sizes = new TreeMap<>(lost);
@@ -146,6 +146,7 @@ final class SegmentManifest {
             write(sizes);
         }
         listedUntil = until;
+        return !sizes.isEmpty();
     }
 
     private void write(TreeMap<Long, Long> sizes) throws IOException {
