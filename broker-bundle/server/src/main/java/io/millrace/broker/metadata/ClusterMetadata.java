@@ -70,6 +70,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     public static ClusterMetadata open(String clusterId, Node self, Path journal, LogStore store, NodeSettings settings) {
         FileJournal file;
         try {
+            MissingJournal.check(journal, store);
             file = FileJournal.open(journal);
         } catch (IOException unusable) {
             throw new IllegalStateException("cannot open the metadata journal " + journal.toAbsolutePath() + ": " + unusable.getMessage()

@@ -7,6 +7,8 @@ import io.millrace.api.metrics.Tags;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -38,14 +40,28 @@ public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
     @Override
     public List<Finding> findings() {
         metadata.store().markIncompleteLogsReported();
+        Optional<Finding> lost = PartitionFinding.of(
+                "with lost records",
+                partitions(),
+                "records that had been on this node's disk were missing or corrupt at startup, and there is no"
+                        + " other replica; see the node's log, check the disk, and restore a backup or produce"
+                        + " them again. A clean restart clears this finding, unless the log still has a gap");
+        return Stream.concat(lost.stream(), strays().stream()).toList();
+    }
+
+    /** In a cluster, stray logs are normal: a node may have missed the deletion of their topic. */
+    private Optional<Finding> strays() {
+        if (!metadata.image().nodes().isEmpty()) {
+            return Optional.empty();
+        }
         return PartitionFinding.of(
-                        "with lost records",
-                        partitions(),
-                        "records that had been on this node's disk were missing or corrupt at startup, and there is no"
-                                + " other replica; see the node's log, check the disk, and restore a backup or produce"
-                                + " them again. A clean restart clears this finding, unless the log still has a gap")
-                .stream()
-                .toList();
+                "of unknown topics",
+                metadata.store().strays().stream()
+                        .map(TopicPartition::toString)
+                        .sorted()
+                        .toList(),
+                "metadata.journal does not list these partitions, so it may be older than the logs; their directories"
+                        + " were renamed to *-stray. Stop the node, restore the file and rename them back, or remove them");
     }
 
     private static boolean hasOneReplica(ClusterImage image, TopicPartition partition) {

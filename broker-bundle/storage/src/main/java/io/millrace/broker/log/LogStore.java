@@ -47,6 +47,7 @@ public final class LogStore implements AutoCloseable {
     private final Map<TopicPartition, SegmentedLog> logs = new ConcurrentHashMap<>();
     private final OpenSegments openSegments = new OpenSegments(logs::size);
     private final List<Runnable> spaceListeners = new CopyOnWriteArrayList<>();
+    private final List<TopicPartition> strays = new CopyOnWriteArrayList<>();
     private final DoubleLogs doubles;
     private final IncompleteLogs incompleteLogs;
     /** A log that is nowhere may be in a folder that is not here. */
@@ -299,7 +300,15 @@ public final class LogStore implements AutoCloseable {
     /** Takes the log away and keeps its files, for somebody to look at. Durable on return. @return the folder's new name */
     public synchronized Path setAside(TopicPartition partition) {
         SegmentedLog log = logs.remove(partition);
+        if (log.endOffset() > log.startOffset()) {
+            strays.add(partition);
+        }
         return log.dir().setAside(log);
+    }
+
+    /** The logs with records that this process has {@linkplain #setAside set aside}. */
+    public List<TopicPartition> strays() {
+        return List.copyOf(strays);
     }
 
     /**
