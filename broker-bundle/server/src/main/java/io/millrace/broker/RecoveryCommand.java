@@ -88,6 +88,9 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
                             ? "this node's replica may lack records, and leads only after an unclean election"
                             : "this node has no replica"));
         }
+        out.accept("If this node had crashed, its partitions also stay offline until the other nodes have rejoined or"
+                + " are unregistered. Consumers may not see the latest acknowledged records of a partition"
+                + " while it has fewer than min.insync.replicas in-sync replicas.");
     }
 
     private static String names(List<Member> members) {

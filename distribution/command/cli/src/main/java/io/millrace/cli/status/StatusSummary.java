@@ -110,6 +110,14 @@ public final class StatusSummary {
 
     private void addNodes() {
         List<Map<?, ?>> nodes = objects(status.get("nodes"));
+        if (checks.stream()
+                .anyMatch(check -> text(check, "kind").equals("cluster")
+                        && text(check, "name").equals("quorum"))) {
+            // Only the controller fences nodes, so the metadata still lists the stopped ones as live.
+            lines.add("nodes: " + nodes.size() + "; the state of nodes and partitions is unknown without a quorum");
+            nodes.forEach(node -> lines.add("  " + node.get("id") + "  " + node.get("kafka")));
+            return;
+        }
         if (!nodes.isEmpty()) {
             lines.add("nodes: "
                     + nodes.stream()

@@ -72,6 +72,17 @@ class StatusSummaryTest {
     }
 
     @Test
+    void withoutAQuorumNoNodeIsShownAsLive() {
+        addCheck("cluster", "quorum", "DEGRADED", "the metadata quorum has no leader");
+
+        assertThat(summary("DEGRADED"))
+                .contains(
+                        "nodes: 3; the state of nodes and partitions is unknown without a quorum",
+                        "  2  node2.example.org:9092")
+                .noneMatch(line -> line.contains("live") || line.contains("0 offline"));
+    }
+
+    @Test
     void listsLaggingUserPartitionsBeforeInternalOnes() {
         List<?> lagging = IntStream.range(0, 9)
                 .mapToObj(i -> Map.of(
