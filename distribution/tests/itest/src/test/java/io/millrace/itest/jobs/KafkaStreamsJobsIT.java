@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.GroupState;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +103,12 @@ class KafkaStreamsJobsIT {
         millrace.await(name + " to be " + state, LIMIT, () -> job(millrace, name).strip().equals(state));
     }
 
+    private static boolean hasGivenUp(Admin admin, String topic) {
+        ConsumerGroupDescription group = admin.describeConsumerGroups(List.of("sales")).all().toCompletionStage().toCompletableFuture().join().get("sales");
+        return group.groupState() == GroupState.STABLE && group.members().stream().flatMap(member -> member.assignment().topicPartitions().stream())
+                .noneMatch(partition -> partition.topic().equals(topic));
+    }
+
     @Test
     @Tag(Suite.E2E)
     @Tag(Suite.FAULTS)
@@ -159,6 +167,8 @@ class KafkaStreamsJobsIT {
             workload.awaitSales(again);
             try (Admin admin = Admin.create(ClientSettings.of(again.bootstrap()))) {
                 admin.deleteTopics(List.of("sales-south")).all().get();
+                // Kafka Streams blocks in a commit that includes an offset of a deleted topic.
+                again.await("the job to give up the deleted topic", LIMIT, () -> !from.equals("kafka-streams") || hasGivenUp(admin, "sales-south"));
             }
             workload.sellIn("north");
             workload.send(40);
