@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -88,7 +89,13 @@ public class RecoveryFuzzTest {
         Input input = new Input(bytes);
         boolean crashed = input.below(2) == 0;
         LogFixture.copy(crashed ? was.crashed : was.clean, was.work);
-        List<String> damaged = damage(was, input);
+        // The stored inputs select files by position, so the kinds of file that they predate have a list of their own.
+        Map<Boolean, List<String>> byIsNewer = was.files.stream().collect(Collectors.partitioningBy(
+                name -> name.endsWith(TransactionIndexCount.SUFFIX) || name.endsWith(SegmentManifest.NAME)));
+        List<String> damaged = damage(was, byIsNewer.get(false), input);
+        if (input.below(2) == 1) {
+            damaged.addAll(damage(was, byIsNewer.get(true), input));
+        }
         boolean logsAreWhole = damaged.stream().noneMatch(name -> name.endsWith(".log") || name.endsWith("partition.metadata"));
         Map<Long, String> found;
         try (LogStore store = LogFixture.open(was.work)) {
@@ -135,10 +142,10 @@ public class RecoveryFuzzTest {
         log.endOfEpoch(0);
     }
 
-    private static List<String> damage(Fixture was, Input input) throws IOException {
+    private static List<String> damage(Fixture was, List<String> files, Input input) throws IOException {
         List<String> damaged = new ArrayList<>();
         for (int changes = 1 + input.below(3); changes > 0; changes--) {
-            String name = was.files.get(input.below(was.files.size()));
+            String name = files.get(input.below(files.size()));
             int kind = input.below(8);
             Path file = was.work.resolve(name);
             if (kind == 7) {
@@ -154,7 +161,7 @@ public class RecoveryFuzzTest {
                 continue;
             }
             byte[] content = Files.readAllBytes(file);
-            byte[] changed = changed(content, kind, input, was);
+            byte[] changed = changed(name, content, kind, input, was, files);
             if (changed == null) {
                 Files.delete(file);
                 damaged.add(name);
@@ -166,7 +173,7 @@ public class RecoveryFuzzTest {
         return damaged;
     }
 
-    private static byte[] changed(byte[] content, int kind, Input input, Fixture was) throws IOException {
+    private static byte[] changed(String name, byte[] content, int kind, Input input, Fixture was, List<String> files) throws IOException {
         byte[] changed = content.clone();
         int at = input.below(Math.max(1, content.length));
         switch (kind) {
@@ -190,8 +197,10 @@ public class RecoveryFuzzTest {
                 System.arraycopy(more, 0, changed, content.length, more.length);
             }
             default -> {
-                Path other = was.work.resolve(was.files.get(input.below(was.files.size())));
-                changed = Files.exists(other) ? Files.readAllBytes(other) : changed;
+                Path other = was.work.resolve(files.get(input.below(files.size())));
+                // Kafka's snapshot does not contain its offset, so an intact one of another offset is believed.
+                boolean isUndetectable = name.endsWith(".snapshot") && other.toString().endsWith(".snapshot");
+                changed = Files.exists(other) && !isUndetectable ? Files.readAllBytes(other) : changed;
             }
         }
         return changed;
