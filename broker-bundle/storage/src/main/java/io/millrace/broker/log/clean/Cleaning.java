@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords.FilterResult;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -45,10 +46,16 @@ final class Cleaning {
 
     /** @return what was done; the log is clean up to {@link CleaningReport#until} */
     CleaningReport run() throws IOException {
+        long needed = Math.min(log.segments().getFirst().baseOffset(), range.firstDirty());
         try {
             return clean();
         } catch (CorruptRecordException e) {
             log.corrupt(e);
+            throw e;
+        } catch (IOException | IllegalStateException | KafkaStorageException e) {
+            if (log.segments().getFirst().baseOffset() > needed) {
+                throw new LogChanged(log.partition() + ": a segment was deleted during compaction: " + e);
+            }
             throw e;
         } finally {
             decompression.close();
