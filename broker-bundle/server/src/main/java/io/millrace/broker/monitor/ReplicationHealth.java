@@ -67,7 +67,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                         "damaged on this node",
                         damaged,
                         "records are missing or corrupt; they are copied again as soon"
-                                + " as another replica is in sync; without another replica, the only fix is to delete them")
+                                + " as another replica is in sync; without another replica, restore a backup or delete them")
                 .stream()
                 .toList();
     }

@@ -41,6 +41,11 @@ final class AbortedTransactions {
 
         /** What the segment's own batches say. Reads all of it. */
         List<Entry> replay() throws IOException;
+
+        /** Whether the segment is sealed, and its readable batches end before the next segment. Reads all of it. */
+        default boolean isShort() {
+            return false;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(AbortedTransactions.class);
@@ -60,6 +65,8 @@ final class AbortedTransactions {
     private boolean garbled;
     /** How many entries the file has lost, according to {@link TransactionIndexCount}. */
     private volatile int missing;
+    /** The entries were rebuilt from a short segment. They must not replace the file, because the operator may put the whole segment back. */
+    private volatile boolean keepsFile;
     /** What a recovery took out, since it would find it again in the log. */
     private List<Entry> dropped = List.of();
 
@@ -111,6 +118,11 @@ final class AbortedTransactions {
 
     private void replace(Witness log) {
         try {
+            if (log.isShort()) {
+                keepsFile = true;
+                // The entries that recovery has added must still reach the file.
+                flush();
+            }
             List<Entry> replayed = log.replay();
             LOG.warn("{} does not match the log; rebuilding it with {} aborted transactions", file, replayed.size());
             synchronized (writing) {
@@ -202,7 +214,7 @@ final class AbortedTransactions {
                 from = stored;
                 to = file;
                 replaces = garbled && from == 0;
-                if (all == null || all.size() == from && !garbled) {
+                if (all == null || all.size() == from && !garbled || replaces && keepsFile) {
                     return;
                 }
             }
@@ -215,6 +227,12 @@ final class AbortedTransactions {
                 }
             }
         }
+    }
+
+    /** As {@link #flush}, for a segment whose truncated successor will trust the file. */
+    void flushForTruncation() throws IOException {
+        keepsFile = false;
+        flush();
     }
 
     static void write(Path file, int from, List<Entry> entries, boolean replaces) throws IOException {

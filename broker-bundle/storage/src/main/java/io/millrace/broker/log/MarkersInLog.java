@@ -83,6 +83,22 @@ final class MarkersInLog implements AbortedTransactions.Witness {
     }
 
     @Override
+    public boolean isShort() {
+        if (segment == segments.active()) {
+            return false;
+        }
+        long end = segment.baseOffset();
+        try {
+            for (FileChannelRecordBatch batch : segment.batchesFrom(0)) {
+                end = batch.nextOffset();
+            }
+        } catch (KafkaException | IllegalArgumentException damaged) {
+            LOG.debug("{}: damaged near offset {}", partition, end, damaged);
+        }
+        return end < segment.endOffset();
+    }
+
+    @Override
     public List<Entry> replay() throws IOException {
         ProducerStates producers = new ProducerStates(partition);
         PartitionFolder folder = segment.folder();

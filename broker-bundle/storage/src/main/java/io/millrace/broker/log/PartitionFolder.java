@@ -161,15 +161,20 @@ record PartitionFolder(Path path) {
         return content;
     }
 
-    /** A segment loses its log first, and the rest a while later. */
-    private static void removeOrphans(List<Path> indexes, List<Long> logs) throws IOException {
-        Set<String> present = logs.stream().map(PartitionFolder::name).collect(Collectors.toSet());
-        for (Path index : indexes) {
-            String name = index.getFileName().toString();
-            if (!present.contains(name.substring(0, name.lastIndexOf('.')))) {
-                Files.deleteIfExists(index);
-            }
+    /** A segment loses its log first, and the rest a while later. A lost segment keeps its indexes, because the operator may put it back. */
+    private void removeOrphans(List<Path> indexes, List<Long> logs) throws IOException {
+        List<Path> orphans = notOf(logs, indexes);
+        for (Path index : orphans.isEmpty() ? orphans : notOf(SegmentManifest.listed(this), orphans)) {
+            Files.deleteIfExists(index);
         }
+    }
+
+    private static List<Path> notOf(List<Long> logs, List<Path> indexes) {
+        Set<String> names = logs.stream().map(PartitionFolder::name).collect(Collectors.toSet());
+        return indexes.stream().filter(index -> {
+            String name = index.getFileName().toString();
+            return !names.contains(name.substring(0, name.lastIndexOf('.')));
+        }).toList();
     }
 
     /** Files of other names are not ours. */

@@ -97,7 +97,7 @@ final class Segment {
      * durably on return.
      */
     static Segment cut(Segment longer, long offset, OpenSegments openSegments, int intervalBytes) throws IOException {
-        longer.aborted.flush();
+        longer.aborted.flushForTruncation();
         Segment segment = open(longer.folder(), longer.baseOffset, openSegments);
         int position = segment.index.resume(longer.index, offset);
         segment.file.publish(segment.baseOffset, position);

@@ -42,6 +42,13 @@ final class SegmentManifest {
         this.onStale = onStale;
     }
 
+    /** Returns the base offsets that the file in that directory lists. */
+    static List<Long> listed(PartitionFolder folder) throws IOException {
+        return CheckpointLines.readSummed(folder.path().resolve(NAME), FIELDS).orElse(List.of()).stream()
+                .map(line -> Long.parseLong(line[0]))
+                .toList();
+    }
+
     /** Compares the list with the files. To be called before recovery changes any of them. */
     void verify(List<Long> bases) throws IOException {
         int intact = 0;

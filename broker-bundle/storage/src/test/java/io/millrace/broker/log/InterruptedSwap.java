@@ -41,6 +41,8 @@ record InterruptedSwap(Path before, Path after) {
 
     /** @param crashed a copy of what was before */
     void arrange(Path crashed, List<Long> group, Step step) throws IOException {
+        // The cleaner removes it before it renames anything.
+        Files.deleteIfExists(crashed.resolve(SegmentManifest.NAME));
         String index = step.isAfter(Step.INDEXES_IN_PLACE) ? "" : step.isAfter(Step.INDEXES_READY) ? ".swap" : ".cleaned";
         String log = step.isAfter(Step.IN_PLACE) ? "" : step.isAfter(Step.READY) ? ".swap" : ".cleaned";
         if (step.isAfter(Step.SECOND_GONE)) {

@@ -127,6 +127,45 @@ class MissingLogFilesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSegmentThatIsPutBackHasItsAbortedTransactions(boolean wasShort) throws Exception {
+        try (CompactedStore node = open()) {
+            node.write(node.table(), 100, number -> "key-" + number);
+        }
+        Path segment = files(".log").getFirst();
+        byte[] whole = Files.readAllBytes(segment);
+        Files.delete(segment);
+        if (wasShort) {
+            Files.write(segment, Arrays.copyOf(whole, 100));
+        }
+        try (LogStore store = LogFixture.open(directory)) {
+            assertThat(aborted(store.log(CompactedStore.TABLE).orElseThrow())).isEmpty();
+            store.markIncompleteLogsReported();
+        }
+
+        Files.write(segment, whole);
+
+        try (LogStore store = LogFixture.open(directory)) {
+            assertThat(aborted(store.log(CompactedStore.TABLE).orElseThrow())).containsExactly(2L, 4L);
+            assertThat(store.incompleteLogs()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSegmentThatIsEmptiedWhileInUseKeepsItsIndex() throws Exception {
+        try (CompactedStore node = open()) {
+            node.write(node.table(), 100, number -> "key-" + number);
+        }
+        Path index = files(".txnindex").getFirst();
+        byte[] entries = Files.readAllBytes(index);
+        try (LogStore store = LogFixture.open(directory)) {
+            Files.write(files(".log").getFirst(), new byte[0]);
+            assertThat(aborted(store.log(CompactedStore.TABLE).orElseThrow())).isEmpty();
+        }
+        assertThat(index).hasBinaryContent(entries);
+    }
+
     @Test
     void aLogWhoseActiveSegmentIsRemovedGoesOfflineAtTheNextCheckpoint() throws Exception {
         try (CompactedStore node = open()) {
