@@ -90,7 +90,8 @@ public final class CdcSourceTask extends SourceTask {
         if (owner != null) {
             running.setOwnerSnapshots(table -> owner.requestSnapshot(TableTopics.topic(properties, table.schema(), table.name())));
         }
-        prepared = owner == null ? Preparation.of(properties, stored) : Preparation.of(OwnedCapture.withTransactions(owner.settings(properties)), stored, owner.snapshots());
+        prepared = owner == null ? Preparation.of(properties, stored, running.warnings())
+                : Preparation.of(OwnedCapture.withTransactions(owner.settings(properties)), stored, running.warnings(), owner.snapshots());
         if (prepared.position().none()) {
             committed = false;
             latest = null;

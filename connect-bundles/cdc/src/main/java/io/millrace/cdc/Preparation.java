@@ -39,16 +39,18 @@ final class Preparation {
 
     private final Map<String, String> properties;
     private final CaptureName name;
+    private final SnapshotWarnings warnings;
     private final Position stored;
     private Position position;
     /** Whether all rows come once more, and after them what has changed since the stored position. */
     private boolean again;
 
-    private Preparation(Map<String, String> properties, Position position) {
+    private Preparation(Map<String, String> properties, Position position, Warnings warnings) {
         this.properties = new HashMap<>(properties);
         this.stored = position;
         this.position = position;
         this.name = CaptureConfig.name(properties);
+        this.warnings = new SnapshotWarnings(name.connector(), warnings);
     }
 
     /**
@@ -79,14 +81,14 @@ final class Preparation {
      * @throws RetriableException if the server cannot be reached
      * @throws ConnectException   naming what is in the way, and the mend
      */
-    static Prepared of(Map<String, String> properties, Position position) {
-        return of(properties, position, _ -> false);
+    static Prepared of(Map<String, String> properties, Position position, Warnings warnings) {
+        return of(properties, position, warnings, _ -> false);
     }
 
     /** @param snapshots selects by their topics the tables that get a snapshot in any case */
-    static Prepared of(Map<String, String> properties, Position position, Predicate<String> snapshots) {
+    static Prepared of(Map<String, String> properties, Position position, Warnings warnings, Predicate<String> snapshots) {
         try (Sql sql = CaptureConfig.connect(properties)) {
-            return new Preparation(properties, position).prepared(sql, snapshots);
+            return new Preparation(properties, position, warnings).prepared(sql, snapshots);
         } catch (SQLException e) {
             throw new RetriableException("cannot prepare " + CaptureConfig.address(properties) + " for capture: " + e.getMessage(), e);
         }
@@ -107,15 +109,18 @@ final class Preparation {
                 String obstacle = obstacle(sql, publication);
                 again = obstacle.isEmpty();
                 if (again) {
+                    if (position.isInterrupted(properties)) {
+                        warnings.interrupted();
+                    }
                     position = position.afterSnapshot();
                 } else {
-                    LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), (position.isInterrupted(properties) ? "its initial snapshot was interrupted, and " : "") + obstacle));
+                    warnings.changesLost((position.isInterrupted(properties) ? "its initial snapshot was interrupted, and " : "") + obstacle);
                     position = new Position(null);
                 }
             }
             secureSlot(sql);
         } else if (position.isInterrupted(properties)) {
-            LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), "its snapshot was interrupted, and its snapshot.mode does not stream changes"));
+            warnings.changesLost("its snapshot was interrupted, and its snapshot.mode does not stream changes");
         }
         if (position.none() || position.beginsWithSnapshot(properties)) {
             ServerChanges.of(sql, properties, publication, selection).forEach(change -> LOG.info("connector {} at {}: {}", name.connector(), CaptureConfig.address(properties), change));
@@ -233,7 +238,7 @@ final class Preparation {
         }
         boolean goesOn = position.goesOn(properties) && GOES_ON_ONLY.contains(properties.getOrDefault("snapshot.mode", "initial"));
         if (!goesOn && position.goesOn(properties) && Position.takesRows(properties) && found.filter(slot -> !slot.lost()).isEmpty()) {
-            LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), "replication slot " + slotName + " no longer exists or has lost changes"));
+            warnings.changesLost("replication slot " + slotName + " no longer exists or has lost changes");
         }
         if (found.isEmpty()) {
             if (goesOn) {
@@ -290,7 +295,7 @@ final class Preparation {
         if (!CaptureConfig.beginsAnew(properties)) {
             throw new ConnectException(what + "; " + anew(before) + ", or set " + CaptureConfig.ON_LOST + "=snapshot");
         }
-        LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), what + " (" + CaptureConfig.ON_LOST + "=snapshot)"));
+        warnings.changesLost(what + " (" + CaptureConfig.ON_LOST + "=snapshot)");
         position = new Position(null);
     }
 

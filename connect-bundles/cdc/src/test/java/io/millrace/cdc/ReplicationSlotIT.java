@@ -94,14 +94,17 @@ class ReplicationSlotIT {
         try (Capture capture = new Capture(table, settings).start()) {
             CopiedKeys copy = new CopiedKeys(capture, table + ".public." + table);
             copy.await(1);
+            assertThat(capture.warnings()).isEmpty();
             capture.stop();
             Server.run("DELETE FROM " + table + " WHERE id = 1", "INSERT INTO " + table + " VALUES (21)");
             capture.start();
             copy.await(IntStream.rangeClosed(2, 21).toArray());
+            assertThat(capture.warnings()).singleElement().asString().contains("some rows are in their topic twice");
             capture.stop();
             Server.run("DELETE FROM " + table + " WHERE id = 2");
             capture.start();
             copy.await(IntStream.rangeClosed(3, 21).toArray());
+            assertThat(capture.warnings()).isEmpty();
         } finally {
             Server.run("DROP PUBLICATION users_halved");
         }

@@ -58,6 +58,10 @@ class SlotMonitorIT {
                 Server.await("the slot to be dropped", () -> slots("full_disk").isEmpty());
             }
             assertThat(capture.start().take("full_disk.public.full_disk", 2)).hasSize(2);
+            assertThat(capture.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("deleted meanwhile remain", "no longer exists");
         }
     }
 

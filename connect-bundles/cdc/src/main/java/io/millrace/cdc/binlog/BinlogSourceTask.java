@@ -4,6 +4,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.cdc.Heartbeats;
 import io.millrace.cdc.MetricNames;
 import io.millrace.cdc.SnapshotMode;
+import io.millrace.cdc.SnapshotWarnings;
 import io.millrace.cdc.StallDetector;
 import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.TaskStopper;
@@ -40,6 +41,7 @@ public final class BinlogSourceTask extends SourceTask {
     private BinlogConfig config;
     private Heartbeats heartbeats;
     private CaptureLink link;
+    private SnapshotWarnings snapshotWarnings;
     private StallDetector stallDetector;
     private Function<Predicate<ClassLoader>, ClassLoader> plugins = _ -> null;
     /** The position of the last polled record. */
@@ -67,6 +69,7 @@ public final class BinlogSourceTask extends SourceTask {
         Map<String, Object> stored = context.offsetStorageReader()
                 .offset(Map.of("server", config.debezium().getOrDefault("topic.prefix", "")));
         link = CaptureLink.open(config);
+        snapshotWarnings = new SnapshotWarnings(config.connector(), link.warnings());
         link.resends().restore(stored);
         stallDetector = StallDetector.of(config.debezium());
         startFrom(new BinlogPosition(stored), SnapshotMode.of(config.debezium()).eachStart());
@@ -103,6 +106,9 @@ public final class BinlogSourceTask extends SourceTask {
                         "connector {}: repeating the snapshot, then streaming changes from {}",
                         config.connector(),
                         position.offset());
+                if (position.isInterrupted()) {
+                    snapshotWarnings.interrupted();
+                }
                 streamFrom = position.afterSnapshot();
                 try (var _ = PluginScope.of(plugin.loader())) {
                     snapshot = new RepeatedSnapshot(link.newDebeziumTask(plugin), position);
@@ -112,9 +118,8 @@ public final class BinlogSourceTask extends SourceTask {
                 return;
             }
             link.openOwner(false);
-            LOG.warn(SnapshotMode.resnapshotWarning(
-                    config.connector(),
-                    (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
+            snapshotWarnings.changesLost(
+                    (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle);
             streamFrom = BinlogPosition.NONE;
         }
         startDebeziumTask();
@@ -199,8 +204,7 @@ public final class BinlogSourceTask extends SourceTask {
         BinlogPosition reached = BinlogPosition.of(changes.getLast());
         latest = reached.isEmpty() ? latest : reached;
         if (currentSnapshot == null && !streamFrom.isEmpty() && reached.isInterrupted()) {
-            LOG.warn(SnapshotMode.resnapshotWarning(
-                    config.connector(), "the server has purged the binlog at the stored offset"));
+            snapshotWarnings.changesLost("the server has purged the binlog at the stored offset");
             streamFrom = BinlogPosition.NONE;
         }
         link.unsigned().addHeaders(changes);

@@ -1,6 +1,7 @@
 package io.millrace.cdc.owned;
 
 import io.millrace.api.capture.CaptureOwner;
+import io.millrace.cdc.SnapshotWarnings;
 import io.millrace.database.event.ColumnHeader;
 import io.millrace.database.plugin.Cluster;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 public final class OwnedCapture implements AutoCloseable {
 
     private static final Pattern OWNED_NAME = Pattern.compile("sql-\\w+-[0-9a-f]{8}");
-    private static final Pattern FOLLOWED = Pattern.compile("the server logs no deletes|were logged as a statement");
+    private static final Pattern FOLLOWED =
+            Pattern.compile("the server logs no deletes|were logged as a statement|^" + SnapshotWarnings.PREFIX);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MARK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** After a call has waited for a lock, the task reads for this multiple of that time before it tries again. */

@@ -123,6 +123,7 @@ class BinlogSourceIT {
                 "ALTER TABLE shop." + table + " ADD COLUMN more int FIRST",
                 "UPDATE shop." + table + " SET note = 'new', more = 7 WHERE id = 2");
         capture.start().take(5);
+        assertThat(capture.warnings()).anyMatch(warning -> warning.contains("some rows are in their topic twice"));
         server.run("DELETE FROM shop." + table + " WHERE id = 3", "KILL USER reader");
         capture.runUntil(() -> capture.copy().size() == 18
                 && !capture.copy().containsKey(1)
@@ -138,12 +139,12 @@ class BinlogSourceIT {
     @Test
     void theInitialSnapshotStartsOverWhenTheBinlogWasPurged() throws Exception {
         BinlogCapture capture = interrupted("purged", "");
-        server.run(
-                "FLUSH BINARY LOGS",
-                "PURGE BINARY LOGS BEFORE now() + INTERVAL 1 DAY",
-                "UPDATE shop.purged SET note = 'new'");
+        server.run("KILL USER reader");
+        server.purgeBinlog();
+        server.run("UPDATE shop.purged SET note = 'new'");
         capture.start()
                 .runUntil(() -> capture.copy().size() == 20 && !capture.copy().containsValue("old"));
+        assertThat(capture.warnings()).anyMatch(warning -> warning.contains("deleted meanwhile remain"));
         capture.stop();
     }
 

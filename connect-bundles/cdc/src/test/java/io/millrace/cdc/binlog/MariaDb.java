@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -99,12 +100,37 @@ final class MariaDb implements AutoCloseable {
     }
 
     void run(String... statements) throws SQLException {
-        try (Connection connection = DriverManager.getConnection("jdbc:mariadb://127.0.0.1:" + port + "/", "root", "");
+        try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
             }
         }
+    }
+
+    /** Retries, because PURGE silently keeps a file that has a reader or that crash recovery still needs. */
+    void purgeBinlog() throws SQLException {
+        run("FLUSH BINARY LOGS");
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (hasOlderBinlogFiles()) {
+            if (System.nanoTime() > end) {
+                throw new AssertionError("MariaDB did not purge its binlog within " + TIMEOUT);
+            }
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+            run("PURGE BINARY LOGS BEFORE now() + INTERVAL 1 DAY");
+        }
+    }
+
+    private boolean hasOlderBinlogFiles() throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet files = statement.executeQuery("SHOW BINARY LOGS")) {
+            return files.next() && !files.isLast();
+        }
+    }
+
+    private Connection connect() throws SQLException {
+        return DriverManager.getConnection("jdbc:mariadb://127.0.0.1:" + port + "/", "root", "");
     }
 
     @Override
