@@ -1,5 +1,8 @@
 package io.millrace.itest.workload;
 
+import static io.millrace.itest.workload.SecuredCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.postgres.EmbeddedPostgres;
 import java.util.List;
 
@@ -26,5 +29,17 @@ final class CaptureLoad extends DatabaseLoad {
                 """.formatted(
                             target.address(), target.name(), table, mode, AVRO));
         }
+        awaitStreaming();
+    }
+
+    /**
+     * An interrupted initial snapshot sends rows twice, so the entries start after it. A delete proves that it is
+     * complete, because only streaming sends one.
+     */
+    private void awaitStreaming() throws Exception {
+        String count = "SELECT count(*) FROM orders";
+        eventually(() -> assertThat(number(count)).isEqualTo(100));
+        source.run("DELETE FROM orders WHERE id = 0");
+        eventually(() -> assertThat(number(count)).isEqualTo(99));
     }
 }
