@@ -9,6 +9,7 @@ import io.millrace.itest.support.CutProxy;
 import io.millrace.itest.support.HostNetwork;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Suite;
 import java.io.File;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs what the Helm chart and the Compose file describe, with {@link Container}s in place of a container engine. */
 @Tag(Suite.FAULTS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@SeveralNodes
 class ContainersIT {
 
     private static final int ADDRESSES = 7;

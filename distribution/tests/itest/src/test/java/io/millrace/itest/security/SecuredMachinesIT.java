@@ -6,6 +6,7 @@ import io.millrace.itest.support.HostNetwork;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PageBlock;
 import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SeveralNodes;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Creates a secured cluster on several machines by running the commands of docs/operate/security.md on each of them. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
+@SeveralNodes
 class SecuredMachinesIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -13,7 +13,8 @@ import java.util.Map;
 
 /**
  * Simulated hosts on this machine, with links that can be taken down: network namespaces on a bridge, with
- * documentation addresses (RFC 5737) and no route to the outside. Needs root and iproute2.
+ * documentation addresses (RFC 5737) and no route to the outside. Needs root and iproute2. Only one can exist at a
+ * time, so a test class that creates one must be marked {@link SeveralNodes}.
  */
 public final class HostNetwork implements AutoCloseable {
 

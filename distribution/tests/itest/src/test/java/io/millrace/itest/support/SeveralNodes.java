@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Marks a test class of the e2e tier that runs a cluster. Only one such class runs at a time, because two clusters on
- * two cores miss their heartbeats. They start first, since together they take the longest.
+ * Marks a test class that runs a cluster. Only one such class runs at a time, because two clusters on two cores miss
+ * their heartbeats. They start first, since together they take the longest.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
