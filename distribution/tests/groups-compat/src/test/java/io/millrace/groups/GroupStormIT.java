@@ -45,7 +45,7 @@ class GroupStormIT {
     /** A member leaves in one of so many steps, and freezes in another. */
     private static final int STEPS_PER_FAULT = 40;
 
-    private final StormLedger ledger = new StormLedger();
+    private final StormLedger ledger = new StormLedger(System::nanoTime);
     private final Queue<Long> acknowledged = new ConcurrentLinkedQueue<>();
     private volatile MetadataResponseData metadata;
     private volatile boolean storming = true;
@@ -93,7 +93,8 @@ class GroupStormIT {
                 task.get();
             }
         }
-        System.out.println(type + ": " + acknowledged.size() + " records, " + ledger.handovers() + " handovers");
+        System.out.println(type + ": " + acknowledged.size() + " records, " + ledger.handovers() + " handovers, "
+                + ledger.lateAssignments() + " assignments later than a session");
 
         assertThat(ledger.violations()).isEmpty();
         assertThat(acknowledged).isNotEmpty();

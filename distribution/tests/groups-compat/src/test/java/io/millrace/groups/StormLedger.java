@@ -7,31 +7,47 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** What the members of a storm own, have read and have committed, and the rules that they have seen broken. Thread-safe. */
 final class StormLedger {
 
-    /** @param validUntil the {@link System#nanoTime} until which the coordinator must consider the member alive */
+    /** @param validUntil the time until which the coordinator must consider the member alive */
     private record Owner(String member, long validUntil) {}
 
     private final Map<Integer, Owner> owners = new HashMap<>();
     private final Map<Integer, Long> committed = new HashMap<>();
     private final Set<Long> read = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
+    private final LongSupplier clock;
     private int handovers;
+    private int lateAssignments;
 
-    /** Replaces what the member owns. Ignored if the response that says so is older than a session. */
+    /** @param clock in nanoseconds */
+    StormLedger(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Replaces what the member owns. A response that took longer than a session may be current or outdated, so its
+     * partitions then have no known owner, unless one's session is still valid.
+     */
     synchronized void own(String member, Set<Integer> partitions, long validUntil) {
+        long now = clock.getAsLong();
         owners.entrySet()
                 .removeIf(entry -> entry.getValue().member().equals(member) && !partitions.contains(entry.getKey()));
-        if (validUntil < System.nanoTime()) {
+        if (validUntil < now) {
+            lateAssignments += partitions.size();
+            owners.entrySet()
+                    .removeIf(entry -> partitions.contains(entry.getKey())
+                            && entry.getValue().validUntil() < now);
             return;
         }
         for (int partition : partitions) {
             Owner before = owners.put(partition, new Owner(member, validUntil));
             if (before == null || !before.member().equals(member)) {
                 handovers++;
-                if (before != null && before.validUntil() > System.nanoTime()) {
+                if (before != null && before.validUntil() > now) {
                     violations.add("partition " + partition + " is assigned to " + member + " while " + before.member()
                             + " owns it");
                 }
@@ -65,6 +81,10 @@ final class StormLedger {
 
     synchronized List<String> violations() {
         return List.copyOf(violations);
+    }
+
+    synchronized int lateAssignments() {
+        return lateAssignments;
     }
 
     synchronized int handovers() {
