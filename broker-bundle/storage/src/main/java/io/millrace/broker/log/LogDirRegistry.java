@@ -89,7 +89,11 @@ public final class LogDirRegistry {
         found.load(new StringReader(Files.readString(identity)));
         if (!clusterId.equals(found.getProperty("cluster.id")) || !Integer.toString(nodeId).equals(found.getProperty("node.id"))) {
             throw new IllegalStateException("log directory " + folder + " belongs to node " + found.getProperty("node.id") + " of cluster "
-                    + found.getProperty("cluster.id") + ", but this is node " + nodeId + " of cluster " + clusterId + "; choose another directory in log.dirs");
+                    + found.getProperty("cluster.id") + ", but this is node " + nodeId + " of cluster " + clusterId + "; "
+                    + (known.containsKey(found.getProperty(DIRECTORY, ""))
+                            ? "this node has used the directory, so " + file.resolveSibling(IDENTITY) + " was probably lost or replaced; restore that"
+                                    + " file, or set the log directory's cluster.id and node.id in it"
+                            : "choose another directory in log.dirs"));
         }
         String id = found.getProperty(DIRECTORY);
         if (id == null) {

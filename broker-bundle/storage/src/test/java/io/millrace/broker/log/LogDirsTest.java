@@ -246,6 +246,14 @@ class LogDirsTest {
     }
 
     @Test
+    void aNodeThatLostItsIdentityIsToldToRestoreIt() throws Exception {
+        open(one).close();
+        LogDirRegistry registry = LogDirRegistry.open("regenerated", 1, folder.resolve("log-dirs"));
+        assertThatThrownBy(() -> registry.admit(one)).hasMessageContaining(folder.resolve("meta.properties") + " was probably lost")
+                .hasMessageNotContaining("choose another directory");
+    }
+
+    @Test
     void aPartitionMovesWhileItIsWrittenReadAndTransactedAndNothingIsLost() throws Exception {
         long seed = Seed.get();
         Random random = new Random(seed);
