@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a node's status, and adds the cluster's pipeline to it as a field. */
+/** Reads a node's status, and adds the cluster's pipeline and the other nodes' findings to it as fields. */
 final class StatusRequest {
 
     private static final String PIPELINE = "pipeline";
@@ -22,12 +22,27 @@ final class StatusRequest {
         try {
             all.put(PIPELINE, node.get("/pipeline"));
         } catch (IOException e) {
-            // A node of an earlier release has no such route.
-            if (!(e instanceof Rest.Refusal refusal && refusal.status() == NOT_FOUND)) {
+            if (!isEarlierRelease(e)) {
                 all.put(PIPELINE, Map.of("objects", List.of(), "incomplete", List.of(String.valueOf(e.getMessage()))));
             }
         }
+        if (fields.get("nodes") instanceof List<?> nodes && nodes.size() > 1) {
+            all.putAll(peerHealth(node));
+        }
         return all;
+    }
+
+    private static Map<String, Object> peerHealth(Rest node) {
+        try {
+            return Map.of("peer_health", ((Map<?, ?>) node.get("/status/peers")).get("health"));
+        } catch (IOException e) {
+            return isEarlierRelease(e) ? Map.of() : Map.of("peer_health_error", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A node of an earlier release has no such route. */
+    private static boolean isEarlierRelease(IOException failure) {
+        return failure instanceof Rest.Refusal refusal && refusal.status() == NOT_FOUND;
     }
 
     static Object pipeline(Object status) {

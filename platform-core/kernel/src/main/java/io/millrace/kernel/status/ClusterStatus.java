@@ -31,6 +31,10 @@ public final class ClusterStatus implements HealthCheck {
         this.clock = clock;
     }
 
+    PeerNodes peers() {
+        return peers;
+    }
+
     /**
      * Records which nodes are offline and since when. Only the live node with the lowest id writes.
      *

@@ -31,6 +31,7 @@ public final class StatusResource implements HttpResource, AutoCloseable {
 
     private static final RouteTable<StatusResource> ROUTES = RouteTable.of(routes -> routes
             .on("GET /status", VIEW, (self, call, _) -> self.status(call))
+            .on("GET /status/peers", VIEW, (self, call, _) -> self.peers(call))
             .on("GET /status/tiers", VIEW, (self, call, _) -> self.tiers(call))
             .on("GET /status/kafka", AUTHENTICATED, (self, _, _) -> self.kafka()));
 
@@ -124,6 +125,12 @@ public final class StatusResource implements HttpResource, AutoCloseable {
     public void close() {
         checks.close();
         brokers.close();
+    }
+
+    private HttpAnswer peers(HttpCall call) throws IOException, InterruptedException {
+        ClusterStatus others = nodes;
+        ArrayNode findings = others == null ? JSON.createArrayNode() : new PeerFindings(JSON).fetch(others.peers(), call);
+        return HttpAnswer.json(200, JSON.writeValueAsBytes(JSON.createObjectNode().set("health", findings)));
     }
 
     private HttpAnswer tiers(HttpCall call) throws IOException, InterruptedException {

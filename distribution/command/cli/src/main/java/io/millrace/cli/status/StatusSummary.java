@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Summarizes the response of {@code GET /status}, with that of {@code GET /pipeline} as a field, on one screen.
- * Problems come first and are never truncated.
+ * Summarizes the response of {@code GET /status}, with the pipeline and the other nodes' findings as fields, on one
+ * screen. Problems come first and are never truncated.
  * Everything else is truncated to 24 lines of 100 columns.
  */
 public final class StatusSummary {
@@ -31,12 +31,14 @@ public final class StatusSummary {
 
     private final Map<?, ?> status;
     private final PipelineSummary pipeline;
+    private final PeerSummary peers;
     private final List<Map<?, ?>> checks;
     private final List<String> lines = new ArrayList<>();
 
     private StatusSummary(Map<?, ?> status) {
         this.status = status;
         this.pipeline = new PipelineSummary(status.get("pipeline"));
+        this.peers = new PeerSummary(status, pipeline);
         this.checks = objects(status.get("health")).stream()
                 .flatMap(check -> pipeline.restate(check).stream())
                 .distinct()
@@ -59,7 +61,7 @@ public final class StatusSummary {
         lines.add("state: " + status.get("state"));
         lines.addAll(pipeline.problems());
         checks.stream()
-                .filter(check -> PROBLEMS.contains(text(check, "state")))
+                .filter(StatusSummary::isProblem)
                 .sorted(Comparator.comparingInt(check -> WORST_FIRST.indexOf(text(check, "state"))))
                 .forEach(check -> lines.addAll(formatCheck(check)));
         List<Map<?, ?>> lagging = objects(status.get("lagging"));
@@ -82,11 +84,19 @@ public final class StatusSummary {
             lines.add(stuck + (stuck == 1 ? " thread" : " threads")
                     + " of removed plugins did not stop; see 'millrace plugin leaks'");
         }
+        if (status.get("peer_health_error") instanceof String error) {
+            lines.add("  the problems of other nodes are unknown: " + error);
+        }
+        lines.addAll(peers.problems());
         lines.add("");
     }
 
+    static boolean isProblem(Map<?, ?> check) {
+        return PROBLEMS.contains(text(check, "state"));
+    }
+
     /** Not wrapped, so that a command in it can be copied and a phrase can be searched for. */
-    private static List<String> formatCheck(Map<?, ?> check) {
+    static List<String> formatCheck(Map<?, ?> check) {
         String state = text(check, "state");
         String detail = text(check, "detail");
         String line = (state.equals("OK") ? "" : state + " ") + text(check, "kind") + " " + text(check, "name")
@@ -171,8 +181,8 @@ public final class StatusSummary {
 
     /** Adds components that are starting and notes on healthy ones, untruncated, as many as fit on the screen. */
     private void addNotes() {
-        List<Map<?, ?>> notes = checks.stream()
-                .filter(check -> !PROBLEMS.contains(text(check, "state"))
+        List<Map<?, ?>> notes = Stream.concat(peers.notes(), checks.stream())
+                .filter(check -> !isProblem(check)
                         && (!text(check, "state").equals("OK")
                                 || !text(check, "detail").isEmpty()))
                 .sorted(Comparator.comparing(check -> text(check, "state").equals("OK")))
