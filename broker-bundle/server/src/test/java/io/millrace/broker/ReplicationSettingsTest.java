@@ -96,8 +96,17 @@ class ReplicationSettingsTest {
                 .isTrue();
         set(ConfigResource.Type.BROKER, "", key, "2");
         await(() -> !isAcknowledged("orders"));
+        await(() -> isReportedBelowMinIsr("orders-0"));
         set(ConfigResource.Type.TOPIC, "orders", key, "1");
         await(() -> isAcknowledged("orders"));
+        await(() -> !isReportedBelowMinIsr("orders-0"));
+    }
+
+    /** Asks a node that has no replica. */
+    private boolean isReportedBelowMinIsr(String partition) {
+        return nodes.get(2).health().findings().stream()
+                .anyMatch(finding -> finding.name().equals("below min.insync.replicas")
+                        && finding.detail().contains(partition));
     }
 
     @Test

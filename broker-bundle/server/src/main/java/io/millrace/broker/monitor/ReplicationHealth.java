@@ -6,10 +6,11 @@ import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
+import io.millrace.broker.replica.PartitionAssignment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports problems that replication cannot fix by itself, apart from stopped nodes. */
+/** Reports partitions that reject writes, and what replication cannot fix by itself, apart from stopped nodes. */
 public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
 
     @Override
@@ -20,11 +21,17 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
         }
         List<String> incomplete = new ArrayList<>();
         List<String> underAssigned = new ArrayList<>();
+        List<String> underMinIsr = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = image.partition(topic, index);
                 if (!state.hasLeader() && state.presumedComplete().isEmpty()) {
                     incomplete.add(topic.name() + "-" + index);
+                }
+                if (state.hasLeader()
+                        && ReplicaCounts.isUnderReplicated(state)
+                        && !PartitionAssignment.of(image, topic, index).hasEnoughInSync()) {
+                    underMinIsr.add(topic.name() + "-" + index);
                 }
                 if (state.replicas().stream()
                         .anyMatch(node -> image.nodes().node(node).isEmpty()
@@ -40,6 +47,11 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 incomplete,
                 "every replica that had all acknowledged records may have lost some; start all replicas, then elect the"
                         + " longest log with 'millrace cluster elect --unclean'");
+        add(
+                findings,
+                "below min.insync.replicas",
+                underMinIsr,
+                "writes with acks=all are rejected until more replicas are in the ISR; start or repair their nodes");
         add(
                 findings,
                 "below the replication factor",
