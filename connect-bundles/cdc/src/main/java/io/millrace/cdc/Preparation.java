@@ -234,7 +234,9 @@ final class Preparation {
         }
         Optional<ReplicationSlot> found = ReplicationSlot.awaitFree(sql, slotName, FORMER_READER);
         if (found.map(ReplicationSlot::reader).isPresent()) {
-            throw new ConnectException("replication slot " + slotName + " is in use by " + found.get().reader() + "; stop that reader, or give this connector a slot.name of its own");
+            throw new ConnectException("replication slot " + slotName + " is in use by " + found.get().reader() + (position.goesOn(properties)
+                    ? "; stop that reader with pg_terminate_backend, or wait for wal_sender_timeout if it is this task on a frozen or unreachable node"
+                    : "; stop that reader, or give this connector a slot.name of its own"));
         }
         boolean goesOn = position.goesOn(properties) && GOES_ON_ONLY.contains(properties.getOrDefault("snapshot.mode", "initial"));
         if (!goesOn && position.goesOn(properties) && Position.takesRows(properties) && found.filter(slot -> !slot.lost()).isEmpty()) {
@@ -244,7 +246,8 @@ final class Preparation {
             if (goesOn) {
                 long limit = SlotLimits.of(properties).drop();
                 lost("replication slot " + slotName + " no longer exists, so the changes since the stored offset are lost" + (limit == 0 ? ""
-                        : " (this node drops it when it retains more than " + CaptureConfig.DROP_BYTES + "=" + limit + " of WAL)"), "");
+                        : " (this node drops it when it retains more than " + CaptureConfig.DROP_BYTES + "=" + limit + " of WAL)")
+                        + (CaptureConfig.beginsAnew(properties) ? "" : "; if slot.name was changed, change it back to keep them"), "");
             }
             return;
         }

@@ -56,6 +56,19 @@ class ReplicationSlotIT {
     }
 
     @Test
+    void aChangedSlotNameCanBeChangedBackWithoutLoss() throws Exception {
+        Server.run("CREATE TABLE reslotted (id int PRIMARY KEY)", "INSERT INTO reslotted VALUES (1)");
+        try (Capture capture = Capture.of("reslotted", "public.reslotted").start()) {
+            capture.take("reslotted.public.reslotted", 1);
+            capture.stop();
+            Server.run("INSERT INTO reslotted VALUES (2)");
+            assertThatThrownBy(capture.with(Map.of("slot.name", "never_created"))::start).hasMessageContaining("change it back");
+            assertThat(capture.with(Map.of("slot.name", "")).start().take("reslotted.public.reslotted", 1)).singleElement()
+                    .satisfies(record -> assertThat(record.value().toString()).contains("after=Struct{id=2}"));
+        }
+    }
+
+    @Test
     void aCaptureThatAnEarlierVersionBeganGoesOnWithItsSlot() throws Exception {
         Server.run("CREATE TABLE former (id int PRIMARY KEY)", "INSERT INTO former VALUES (1)");
         Map<String, String> asBefore = Map.of(CaptureConfig.TABLES, "public.former", "slot.name", "millrace_old_one", "publication.name", "millrace_old_one");
