@@ -169,13 +169,15 @@ public final class Stalls {
         }
 
         Wait receiving(int node, long endOffset, Optional<String> error) {
+            String advice = endOffset < 0
+                    ? "; check the log directories of node " + node
+                    : "; check the replication throttle, balancer.bytes.per.second, and the log of its leader, node "
+                            + state.leader();
             return new Wait(
                     replica(node, " on node "),
                     endOffset,
                     (endOffset < 0 ? "it has no working log" : "its log ends at offset " + endOffset)
-                            + error.map(message -> "; last error: " + message)
-                                    .orElse("; check the replication throttle, balancer.bytes.per.second,"
-                                            + " and the log of its leader, node " + state.leader())
+                            + error.map(message -> "; last error: " + message).orElse(advice)
                             + consequence());
         }
 

@@ -44,8 +44,8 @@ public final class StorageEvidence {
             for (Path logDirectory : store.onlineFolders()) {
                 if (history().isStaleCopy(logDirectory)) {
                     LOG.error(
-                            "log directory {} is older than this node's last start, probably restored from a backup;"
-                                    + " its replicas will not lead before they have caught up with the others",
+                            "log directory {} is older than this node's last start, probably restored from a backup or"
+                                    + " replaced; its replicas will not lead before they have caught up with the others",
                             logDirectory);
                     found.addAll(store.partitionsIn(logDirectory));
                 }

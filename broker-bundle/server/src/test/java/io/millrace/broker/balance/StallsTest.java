@@ -94,6 +94,13 @@ class StallsTest {
     }
 
     @Test
+    void aReplicaWithoutALogPointsToItsDisk() {
+        createWithNode2Behind(1);
+        endOffsets.put(0, -1L);
+        assertThat(stallsSeenBy(2)).singleElement().asString().endsWith("check the log directories of node 2");
+    }
+
+    @Test
     void manyStallsAreSummarized() {
         createWithNode2Behind(100);
         assertThat(stallsSeenBy(2))

@@ -245,7 +245,7 @@ final class LogDir {
         KafkaStorageException offline = new KafkaStorageException("log directory " + path + " is offline until restart: "
                 + (cause.getMessage() == null ? cause.toString() : cause.getMessage()), cause);
         failure = offline;
-        LOG.error("{}; repair or replace its disk, then restart. Its {} partitions are offline; the others are not affected", offline.getMessage(), logs.size());
+        LOG.error("{}; repair or replace its disk, then restart. Its partitions are offline; the others are not affected", offline.getMessage());
         logs.values().forEach(log -> log.availability().fail(offline));
     }
 

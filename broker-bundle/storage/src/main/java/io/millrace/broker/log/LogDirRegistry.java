@@ -92,7 +92,7 @@ public final class LogDirRegistry {
                     + found.getProperty("cluster.id") + ", but this is node " + nodeId + " of cluster " + clusterId + "; "
                     + (known.containsKey(found.getProperty(DIRECTORY, ""))
                             ? "this node has used the directory, so " + file.resolveSibling(IDENTITY) + " was probably lost or replaced; restore that"
-                                    + " file, or set the log directory's cluster.id and node.id in it"
+                                    + " file, or change it to cluster.id=" + found.getProperty("cluster.id") + " and node.id=" + found.getProperty("node.id")
                             : "choose another directory in log.dirs"));
         }
         String id = found.getProperty(DIRECTORY);

@@ -250,7 +250,7 @@ class LogDirsTest {
         open(one).close();
         LogDirRegistry registry = LogDirRegistry.open("regenerated", 1, folder.resolve("log-dirs"));
         assertThatThrownBy(() -> registry.admit(one)).hasMessageContaining(folder.resolve("meta.properties") + " was probably lost")
-                .hasMessageNotContaining("choose another directory");
+                .hasMessageEndingWith("cluster.id=" + CLUSTER + " and node.id=1");
     }
 
     @Test
