@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +11,12 @@ final class StatusRequest {
 
     private static final String PIPELINE = "pipeline";
     private static final int NOT_FOUND = 404;
+    private static final int NOTICE_SECONDS = 10;
 
     private StatusRequest() {}
 
     static Object send(Rest node) throws IOException {
-        Object status = node.get("/status");
+        Object status = status(node);
         if (!(status instanceof Map<?, ?> fields)) {
             return status;
         }
@@ -30,6 +32,20 @@ final class StatusRequest {
             all.putAll(peerHealth(node));
         }
         return all;
+    }
+
+    /** A frozen process still accepts connections, and the full timeout is too long to wait in silence. */
+    private static Object status(Rest node) throws IOException {
+        try {
+            return node.get("/status", NOTICE_SECONDS * 1_000);
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof SocketTimeoutException)) {
+                throw e;
+            }
+            System.err.println(
+                    "millrace: the node does not respond, so it may be frozen or overloaded; trying once more");
+            return node.get("/status");
+        }
     }
 
     private static Map<String, Object> peerHealth(Rest node) {

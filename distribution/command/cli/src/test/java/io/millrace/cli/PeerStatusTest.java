@@ -39,6 +39,26 @@ class PeerStatusTest {
     }
 
     @Test
+    void aTaskIsOneInTheClusterButEachNodeHasItsOwnBundles() throws IOException {
+        List<String> lines = summary("""
+            {"state": "DEGRADED",
+             "health": [{"kind": "bundle", "name": "sql", "state": "DEGRADED", "detail": "port 1 is taken"}],
+             "peer_health": [
+              {"node": 2, "kind": "task", "name": "sink-0", "state": "DEGRADED", "detail": "restarts in 743 ms"},
+              {"node": 3, "kind": "task", "name": "sink-0", "state": "DEGRADED", "detail": "restarts in 721 ms"},
+              {"node": 3, "kind": "bundle", "name": "sql", "state": "DEGRADED", "detail": "port 3 is taken"}]}
+            """);
+
+        assertThat(lines)
+                .containsSequence(
+                        "problems on nodes 2, 3:",
+                        "  DEGRADED task sink-0: restarts in 743 ms",
+                        "problems on node 3:",
+                        "  DEGRADED bundle sql: port 3 is taken",
+                        "");
+    }
+
+    @Test
     void theWarningsOfConnectorsAreNotesOnEveryNode() throws IOException {
         List<String> lines = summary("""
             {"state": "OK", "peer_health": [

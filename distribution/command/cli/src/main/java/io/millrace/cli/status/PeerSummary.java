@@ -18,6 +18,8 @@ final class PeerSummary {
 
     /** Only the Connect leader has these. Other notes describe their own node, or are the same on all. */
     private static final Set<String> LEADER_NOTES = Set.of("connector", "warning");
+    /** Each node has its own of these, even if their names are the same. */
+    private static final Set<String> PER_NODE = Set.of("bundle", "log folder");
 
     private final Map<Map<?, ?>, Set<String>> nodesByFinding = new LinkedHashMap<>();
 
@@ -25,12 +27,18 @@ final class PeerSummary {
         // Nodes word a problem of the whole cluster differently, so the detail is not compared.
         Set<List<String>> own =
                 objects(status.get("health")).stream().map(PeerSummary::subject).collect(Collectors.toSet());
+        Map<List<String>, Map<?, ?>> tasks = new HashMap<>();
         for (Map<?, ?> row : objects(status.get("peer_health"))) {
             boolean isShown = StatusSummary.isProblem(row) || LEADER_NOTES.contains(text(row, "kind"));
-            if (isShown && !own.contains(subject(row))) {
+            boolean isKnown = own.contains(subject(row)) && !PER_NODE.contains(text(row, "kind"));
+            if (isShown && !isKnown) {
                 Map<?, ?> finding = new HashMap<>(row);
                 finding.remove("node");
-                pipeline.restate(finding)
+                if (text(row, "kind").equals("task")) {
+                    // The leader and the task's node both report it, each with its own countdown.
+                    tasks.putIfAbsent(subject(row), finding);
+                }
+                pipeline.restate(tasks.getOrDefault(subject(row), finding))
                         .ifPresent(restated -> nodesByFinding
                                 .computeIfAbsent(restated, _ -> new LinkedHashSet<>())
                                 .add(text(row, "node")));

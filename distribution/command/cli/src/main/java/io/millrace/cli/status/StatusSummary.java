@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Summarizes the response of {@code GET /status}, with the pipeline and the other nodes' findings as fields, on one
- * screen. Problems come first and are never truncated.
+ * screen. Problems come first. They and the warnings of tasks are never truncated.
  * Everything else is truncated to 24 lines of 100 columns.
  */
 public final class StatusSummary {
@@ -144,7 +144,7 @@ public final class StatusSummary {
                                     roles.stream().map(String::valueOf).toList())
                             : start);
         }
-        if (status.get("partitions") instanceof Map<?, ?> partitions) {
+        if (status.get("partitions") instanceof Map<?, ?> partitions && number(partitions, "all") > 0) {
             lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas")
                     + " under-replicated, " + partitions.get("without_leader") + " offline");
         }
@@ -185,18 +185,26 @@ public final class StatusSummary {
                 .filter(check -> !isProblem(check)
                         && (!text(check, "state").equals("OK")
                                 || !text(check, "detail").isEmpty()))
-                .sorted(Comparator.comparing(check -> text(check, "state").equals("OK")))
+                .sorted(Comparator.comparing((Map<?, ?> check) -> !isWarning(check))
+                        .thenComparing(check -> text(check, "state").equals("OK")))
                 .toList();
         int shown = 0;
         if (!notes.isEmpty()) {
             lines.add("notes:");
         }
-        // The first one is shown even below a screenful of problems.
-        while (shown < notes.size() && (shown == 0 || height(lines) + height(formatCheck(notes.get(shown))) < LINES)) {
+        // Shown even below a screenful of problems.
+        long required =
+                Math.max(1, notes.stream().filter(StatusSummary::isWarning).count());
+        while (shown < notes.size()
+                && (shown < required || height(lines) + height(formatCheck(notes.get(shown))) < LINES)) {
             lines.addAll(formatCheck(notes.get(shown++)));
         }
         lines.add((shown < notes.size() ? "  and " + (notes.size() - shown) + " more. " : "")
                 + "For details: millrace status --all");
+    }
+
+    private static boolean isWarning(Map<?, ?> check) {
+        return text(check, "kind").equals("warning");
     }
 
     private static int height(List<String> lines) {

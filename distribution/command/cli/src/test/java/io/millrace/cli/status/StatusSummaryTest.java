@@ -53,6 +53,13 @@ class StatusSummaryTest {
     }
 
     @Test
+    void everyWarningOfATaskIsShown() {
+        addCheck("job", "totals", "STARTING", "");
+        IntStream.range(0, 30).forEach(i -> addCheck("warning", "shop-" + i, "OK", "a TRUNCATE was skipped"));
+        assertThat(summary("OK")).filteredOn(line -> line.contains("TRUNCATE")).hasSize(30);
+    }
+
+    @Test
     void aHealthyClusterFitsOneScreenHoweverMuchItRuns() {
         for (int i = 0; i < 200; i++) {
             addCheck("connector", "orders-" + i, "OK", "a remark");
