@@ -59,6 +59,18 @@ class PeerStatusTest {
     }
 
     @Test
+    void lostRecordsOnThisNodeDoNotHideThoseOfAnother() throws IOException {
+        List<String> lines = summary("""
+            {"state": "DEGRADED",
+             "health": [{"kind": "partitions", "name": "with lost records", "state": "DEGRADED", "detail": "pay-0"}],
+             "peer_health": [
+              {"node": 2, "kind": "partitions", "name": "with lost records", "state": "DEGRADED", "detail": "pay-1"}]}
+            """);
+
+        assertThat(lines).containsSequence("problems on node 2:", "  DEGRADED partitions with lost records: pay-1");
+    }
+
+    @Test
     void theWarningsOfConnectorsAreNotesOnEveryNode() throws IOException {
         List<String> lines = summary("""
             {"state": "OK", "peer_health": [

@@ -24,7 +24,6 @@ final class PeerSummary {
     private final Map<Map<?, ?>, Set<String>> nodesByFinding = new LinkedHashMap<>();
 
     PeerSummary(Map<?, ?> status, PipelineSummary pipeline) {
-        // Nodes word a problem of the whole cluster differently, so the detail is not compared.
         Set<List<String>> own =
                 objects(status.get("health")).stream().map(PeerSummary::subject).collect(Collectors.toSet());
         Map<List<String>, Map<?, ?>> tasks = new HashMap<>();
@@ -66,7 +65,10 @@ final class PeerSummary {
         return (nodes.size() == 1 ? "problems on node " : "problems on nodes ") + String.join(", ", nodes) + ":";
     }
 
+    /** Nodes word the same problem differently, so the detail counts only where it lists the affected partitions. */
     private static List<String> subject(Map<?, ?> finding) {
-        return List.of(text(finding, "kind"), text(finding, "name"), text(finding, "state"));
+        String kind = text(finding, "kind");
+        String partitions = kind.equals("partitions") ? text(finding, "detail") : "";
+        return List.of(kind, text(finding, "name"), text(finding, "state"), partitions);
     }
 }
