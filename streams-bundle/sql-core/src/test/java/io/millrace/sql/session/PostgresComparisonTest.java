@@ -93,6 +93,18 @@ class PostgresComparisonTest {
     }
 
     @Test
+    void aNegatedLiteralKeepsItsTypeWhenConstantsAreHidden() {
+        for (String literal : List.of("(-9223372036854775808)", "(-2147483648)", "2147483648", "5::int8")) {
+            for (String marked : List.of("(- «" + literal + "»)", "(- (- «" + literal + "»))")) {
+                String query = typeAndText(RandomText.plain(marked));
+                String expected = evaluate(query);
+                assertThat(evaluate(typeAndText(hideConstants(marked)))).isEqualTo(expected);
+                assertThat(MemoryBackend.lines(session, query)).containsExactly(expected);
+            }
+        }
+    }
+
+    @Test
     void randomQueriesReturnTheSameRows() {
         compareQueries(Seed.count(1000) / 10);
     }
@@ -155,8 +167,7 @@ class PostgresComparisonTest {
                 ResultSet results = statement.executeQuery();
                 for (int i = 0; results.next(); i++) {
                     String query = queries[i];
-                    String unfolded = typeAndText(
-                            expressions.get(i).replace("«", "pg_temp.opaque(").replace("»", ")"));
+                    String unfolded = typeAndText(hideConstants(expressions.get(i)));
                     verdicts.add(
                             RandomText.plain(expressions.get(i)),
                             results.getString(1),
@@ -166,6 +177,15 @@ class PostgresComparisonTest {
             }
         }
         verdicts.check("expressions", 0.7);
+    }
+
+    /** PostgreSQL's parser applies minus signs to a literal before it chooses the type, so they are hidden with it. */
+    private static String hideConstants(String marked) {
+        String signed = marked.replaceAll("\\(- «([-( ]*\\d+\\)*)»\\)", "«(- $1)»");
+        if (!signed.equals(marked)) {
+            return hideConstants(signed);
+        }
+        return marked.replace("«", "pg_temp.opaque(").replace("»", ")");
     }
 
     private static String typeAndText(String expression) {
