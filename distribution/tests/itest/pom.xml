@@ -140,4 +140,16 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>compat</id>
+      <dependencies>
+        <!-- Only so that Kafka's tests of groups finish first. Beside their three clusters, logins time out on two cores. -->
+        <dependency>
+          <groupId>io.millrace</groupId><artifactId>millrace-groups-compat</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
