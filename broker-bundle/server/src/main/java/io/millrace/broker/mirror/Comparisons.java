@@ -93,7 +93,7 @@ final class Comparisons {
                     source,
                     target.log().config().compacted(),
                     LogComparison.Limits.DEFAULT)));
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             result.completeExceptionally(e);
         }
     }
