@@ -127,7 +127,12 @@ class LiveCutoverIT {
     }
 
     static String run(Millrace node, String line) throws Exception {
-        Result result = Millrace.command(TIMEOUT, (line + " --url " + node.url()).split(" "));
+        Result result;
+        try {
+            result = Millrace.command(TIMEOUT, (line + " --url " + node.url()).split(" "));
+        } catch (AssertionError timeout) {
+            throw new AssertionError(timeout.getMessage() + node.output() + node.threadDump(), timeout);
+        }
         assertThat(result.exitCode())
                 .as("%s%n%s", result.output(), node.output())
                 .isZero();

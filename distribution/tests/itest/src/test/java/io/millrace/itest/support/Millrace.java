@@ -313,7 +313,7 @@ public final class Millrace implements AutoCloseable {
     }
 
     /** Saves a dump that includes virtual threads, because a hang rarely happens twice, and returns where it is. */
-    private String threadDump() {
+    public String threadDump() {
         Path dump = Path.of("target", "threads-" + pid() + ".txt").toAbsolutePath();
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         try {
