@@ -70,6 +70,7 @@ final class Produce implements Handler {
     private final ClusterMetadata metadata;
     private final TransactionGate transactions;
     private final Traffic traffic;
+    private final PendingRetries retries = new PendingRetries(System::nanoTime);
     private volatile SchemaIdValidator schemas = (_, _, _, _) -> {
         throw new IllegalStateException("it is not running");
     };
@@ -106,6 +107,9 @@ final class Produce implements Handler {
         for (Part part : parts) {
             append(call, part, acks);
             count(part);
+            if (part.batch != null) {
+                retries.onResult(part.batch, part.error);
+            }
         }
         if (acks == NONE) {
             parts.stream().map(part -> part.error).filter(error -> error != null).findFirst().ifPresent(error -> {
@@ -138,6 +142,7 @@ final class Produce implements Handler {
             for (PartitionProduceData data : topic.partitionData()) {
                 Part part = new Part(topic.name(), topic.topicId(), data.index());
                 parts.add(part);
+                part.batch = PendingRetries.Batch.of(call.disconnect(), part.name, part.id, part.index, data.records());
                 try {
                     part.find(metadata, call);
                     checkFormat(part, call.version(), data.records());
@@ -191,7 +196,7 @@ final class Produce implements Handler {
             }
             first = batch;
             part.verification = transactions.isAskedFor(client)
-                    ? part.led.log().producers().verify(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), client == Client.ADDS_BY_WRITING)
+                    ? part.led.log().producers().verify(batch.producerId(), batch.producerEpoch(), firstSequence(part), client == Client.ADDS_BY_WRITING)
                     : Verification.NOT_REQUIRED;
             if (part.verification != null && part.verification != Verification.NOT_REQUIRED) {
                 entering.add(part);
@@ -238,7 +243,14 @@ final class Produce implements Handler {
         }
     }
 
-    private static Appended appendToLog(Part part, short acks) {
+    private int firstSequence(Part part) {
+        return part.batch == null ? RecordBatch.NO_SEQUENCE : retries.firstSequence(part.batch);
+    }
+
+    private Appended appendToLog(Part part, short acks) {
+        if (part.verification == null && part.batch != null) {
+            part.verification = Verification.ofFirstSequence(firstSequence(part));
+        }
         return part.led.log().append(part.records, Origin.CLIENT, part.led.leaderEpoch(), acks == ALL, part.verification);
     }
 
@@ -250,7 +262,7 @@ final class Produce implements Handler {
         RecordBatch batch = part.records.firstBatch();
         boolean tracksSequence = batch.hasProducerId() && !batch.isTransactional();
         if (tracksSequence) {
-            part.verification = part.led.log().producers().verify(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), false);
+            part.verification = part.led.log().producers().verify(batch.producerId(), batch.producerEpoch(), firstSequence(part), false);
         }
         new SchemaIdCheck(part.partition, part.led.log().config(), schemas).check(part.records);
         Appended appended = appendToLog(part, acks);
@@ -303,6 +315,8 @@ final class Produce implements Handler {
         private TopicPartition partition;
         private LedPartition led;
         private MemoryRecords records;
+        /** Null without idempotence. */
+        private PendingRetries.Batch batch;
         private int bytes;
         private Appended appended;
         private Verification verification;

@@ -21,6 +21,11 @@ public final class Verification {
         this.since = since;
     }
 
+    /** Opens no transaction. It only keeps a producer that the log does not know from starting after that sequence number. */
+    public static Verification ofFirstSequence(int sequence) {
+        return new Verification((short) -1, sequence, false, Long.MAX_VALUE);
+    }
+
     /** Another batch of the same producer is about to come. */
     void expect(short batchEpoch, int sequence) {
         if (batchEpoch > epoch) {
