@@ -89,7 +89,7 @@ final class LogCheckpoint {
         unwritten.tailMap(end, false).clear();
         epochs.truncateTo(end);
         snapshots.truncateTo(end);
-        replay.restore(snapshots, end, Long.MAX_VALUE);
+        replay.restore(snapshots, end, Long.MAX_VALUE, _ -> {});
     }
 
     /** The log has no segments, and is about to begin at that offset. With all locks held; durable on return. */

@@ -3,6 +3,7 @@ package io.millrace.broker.log;
 import io.millrace.broker.log.AbortedTransactions.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -31,13 +32,14 @@ final class LogReplay {
      * Loads the newest whole snapshot and replays what follows it, leader epochs included.
      *
      * @param trustedUntil from there on aborted transactions must be found again; no later snapshot will do
+     * @param onDamage     receives the offsets from which the restored state may be wrong
      */
-    void restore(ProducerSnapshots snapshots, long endOffset, long trustedUntil) throws IOException {
+    void restore(ProducerSnapshots snapshots, long endOffset, long trustedUntil, LongConsumer onDamage) throws IOException {
         producers.clear();
         long from = snapshots.restore(producers, Math.min(endOffset, trustedUntil), segments.first().baseOffset());
         if (from < endOffset) {
             for (Segment segment : segments.from(from)) {
-                replay(segment, from, trustedUntil);
+                replay(segment, from, trustedUntil, onDamage);
             }
         }
     }
@@ -63,19 +65,26 @@ final class LogReplay {
         return past.snapshot();
     }
 
-    private void replay(Segment segment, long from, long trustedUntil) throws IOException {
+    private void replay(Segment segment, long from, long trustedUntil, LongConsumer onDamage) throws IOException {
+        long next = Math.max(from, segment.baseOffset());
         try {
             for (FileChannelRecordBatch batch : segment.batchesFrom(segment.positionBefore(from))) {
                 if (batch.baseOffset() < from) {
                     continue;
                 }
+                if (StoredMarkers.isDamaged(batch)) {
+                    LOG.error("{} is damaged: the batch at offset {} fails its checksum", segment.path(".log"), batch.baseOffset());
+                    onDamage.accept(batch.baseOffset());
+                }
                 epochs.begin(batch.partitionLeaderEpoch(), batch.baseOffset());
                 if (batch.hasProducerId()) {
                     note(segment, batch, batch.lastOffset() >= trustedUntil);
                 }
+                next = batch.nextOffset();
             }
         } catch (RuntimeException damaged) {
             ReadFailure.throwUnlessDamage(segment.logFile(), damaged);
+            onDamage.accept(next);
             LOG.error("{} is damaged, so the producer state in the rest of it is unknown: {}", segment.path(".log"), damaged.getMessage());
         }
     }

@@ -3,14 +3,11 @@ package io.millrace.broker.log;
 import io.millrace.broker.log.AbortedTransactions.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
-import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +49,7 @@ final class MarkersInLog implements AbortedTransactions.Witness {
             for (Segment each : segments.from(entry.firstOffset())) {
                 for (FileChannelRecordBatch batch : each.batchesFrom(each.positionBefore(entry.firstOffset()))) {
                     if (batch.lastOffset() >= entry.lastOffset()) {
-                        return batch.lastOffset() == entry.lastOffset() && batch.producerId() == entry.producerId() && isAbortMarker(batch);
+                        return batch.lastOffset() == entry.lastOffset() && batch.producerId() == entry.producerId() && StoredMarkers.isAbort(batch);
                     }
                     if (batch.lastOffset() >= entry.firstOffset() && !allows(entry, batch)) {
                         return false;
@@ -69,17 +66,9 @@ final class MarkersInLog implements AbortedTransactions.Witness {
     private static boolean allows(Entry entry, FileChannelRecordBatch batch) {
         boolean own = batch.producerId() == entry.producerId();
         if (batch.baseOffset() <= entry.firstOffset()) {
-            return own && batch.baseOffset() == entry.firstOffset() && batch.isTransactional() && !batch.isControlBatch();
+            return own && batch.baseOffset() == entry.firstOffset() && batch.isTransactional() && !StoredMarkers.isMarker(batch);
         }
-        return !own || !batch.isControlBatch();
-    }
-
-    private static boolean isAbortMarker(FileChannelRecordBatch batch) {
-        if (!batch.isControlBatch()) {
-            return false;
-        }
-        Iterator<Record> records = batch.iterator();
-        return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
+        return !own || !StoredMarkers.isMarker(batch);
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -141,10 +140,8 @@ final class ProducerStates {
         }
         long id = batch.producerId();
         ProducerState producer = producers.computeIfAbsent(id, _ -> new ProducerState(id, batch.producerEpoch()));
-        if (batch.isControlBatch()) {
-            Iterator<Record> records = batch.iterator();
-            // The cleaner leaves a marker's batch without the marker, for the producer's epoch.
-            EndTransactionMarker marker = records.hasNext() ? EndTransactionMarker.deserialize(records.next()) : null;
+        if (StoredMarkers.isMarker(batch)) {
+            EndTransactionMarker marker = StoredMarkers.read(batch);
             long start = producer.transactionStart();
             producer.ended(batch.producerEpoch(), marker == null ? producer.coordinatorEpoch() : marker.coordinatorEpoch(), batch.maxTimestamp(),
                     batch.baseOffset());

@@ -104,7 +104,7 @@ final class SegmentedLog implements PartitionLog {
         tail.begin(known.startOffset());
         long found = offsets.end();
         snapshots.found(content.snapshots(), found);
-        replay.restore(snapshots, found, known.trustedUntil());
+        replay.restore(snapshots, found, known.trustedUntil(), replica::markDamaged);
         if (found > 0) {
             // Of a log that the disk lost they stay: the next epoch is none that anybody has seen.
             epochs.truncateTo(found);
