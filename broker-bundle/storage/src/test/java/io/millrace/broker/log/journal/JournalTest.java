@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
@@ -28,6 +29,7 @@ class JournalTest {
     @TempDir
     private Path folder;
     private Journal journal;
+    private final ExecutorService background = Executors.newSingleThreadExecutor();
     private final SomeLog log = new SomeLog(3);
 
     /** A log whose bytes tell their offset. */
@@ -78,7 +80,7 @@ class JournalTest {
 
     @BeforeEach
     void begin() throws IOException {
-        journal = new Journal(folder, Journal.MIN_BYTES, Executors.newSingleThreadExecutor());
+        journal = new Journal(folder, Journal.MIN_BYTES, background);
     }
 
     private void awaitReady() {
@@ -171,7 +173,7 @@ class JournalTest {
     }
 
     @Test
-    void whenManyLogsComeALargerFileTakesThePlaceOfASmallOneThatIsNotFull() throws IOException {
+    void whenManyLogsComeALargerFileTakesThePlaceOfASmallOneThatIsNotFull() throws Exception {
         write(log);
         long small = Files.size(file());
         while (log.synced == 0) {
@@ -180,7 +182,9 @@ class JournalTest {
         }
         write(log);
         assertThat(offsets(log)).contains(1L);
-        assertThat(files()).anySatisfy(file -> assertThat(file).hasSize(2 * small));
+        // The background task deletes the small file after it has synced the log.
+        background.submit(() -> { }).get();
+        assertThat(file()).hasSize(2 * small);
     }
 
     @Test
