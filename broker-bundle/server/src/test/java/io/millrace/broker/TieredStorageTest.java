@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.health.HealthCheck.Finding;
+import io.millrace.testing.LiveFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -388,12 +387,10 @@ class TieredStorageTest {
     }
 
     private static long files(Path root, String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> file.toString().endsWith(suffix) && Files.isRegularFile(file))
+        try {
+            return LiveFiles.under(root).stream()
+                    .filter(file -> file.toString().endsWith(suffix))
                     .count();
-        } catch (UncheckedIOException e) {
-            // The broker has deleted one meanwhile.
-            return files(root, suffix);
         } catch (NoSuchFileException e) {
             return 0;
         }

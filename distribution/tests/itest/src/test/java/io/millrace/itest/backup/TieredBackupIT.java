@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Result;
+import io.millrace.testing.LiveFiles;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -214,10 +214,10 @@ class TieredBackupIT {
     }
 
     private List<Path> objects(String suffix) {
-        try (Stream<Path> files = Files.walk(directory.resolve("tiers"))) {
-            return files.filter(file ->
+        try {
+            return LiveFiles.under(directory.resolve("tiers")).stream()
+                    .filter(file ->
                             file.toString().endsWith(suffix) && !file.toString().contains(".millrace"))
-                    .sorted()
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.support.ClientSettings;
 import io.millrace.itest.support.Millrace;
+import io.millrace.testing.LiveFiles;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -84,8 +84,6 @@ class NativeCodeIT {
     }
 
     private static List<String> libraries(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("framework"))) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.matches(".*\\.(so|dylib)")).toList();
-        }
+        return LiveFiles.under(data.resolve("framework")).stream().map(file -> file.getFileName().toString()).filter(name -> name.matches(".*\\.(so|dylib)")).toList();
     }
 }

@@ -10,15 +10,14 @@ import io.millrace.itest.support.KafkaPeer;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.SecuredNode;
+import io.millrace.testing.LiveFiles;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -206,14 +205,13 @@ class CopyDeploymentsIT extends CopyFixture {
                     () -> JSON.readTree(secured.succeed("GET", path, ""))
                             .at("/operation/result/equal")
                             .asBoolean());
-            try (Stream<Path> files = Files.walk(secured.file("data"))) {
-                assertThat(files.filter(file -> file.toString().endsWith(".log")))
-                        .isNotEmpty()
-                        .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)
-                                        .contains("never-stored"))
-                                .as("%s", file)
-                                .isFalse());
-            }
+            assertThat(LiveFiles.under(secured.file("data")).stream()
+                            .filter(file -> file.toString().endsWith(".log")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)
+                                    .contains("never-stored"))
+                            .as("%s", file)
+                            .isFalse());
             assertThat(JSON.readTree(secured.succeed("DELETE", path, "")).get("warnings"))
                     .isEmpty();
         }

@@ -10,6 +10,7 @@ import io.millrace.itest.support.MySqlServer;
 import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.Result;
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,12 +84,11 @@ abstract class CopyFixture {
     }
 
     void assertTopicLacks(String... values) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
-            assertThat(files.filter(file -> file.toString().matches(".*millrace-copy-" + source.name() + "-.*\\.log")))
-                    .isNotEmpty()
-                    .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                            .doesNotContain(values));
-        }
+        assertThat(LiveFiles.under(directory.resolve("data")).stream()
+                        .filter(file -> file.toString().matches(".*millrace-copy-" + source.name() + "-.*\\.log")))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                        .doesNotContain(values));
     }
 
     void databases(String from, String to) throws Exception {

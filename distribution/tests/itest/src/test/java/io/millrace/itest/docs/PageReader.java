@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PageBlock;
 import io.millrace.itest.support.PageExample;
+import io.millrace.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -286,13 +287,12 @@ final class PageReader implements AutoCloseable {
     @Override
     public void close() throws IOException {
         List<ProcessHandle> nodes = new ArrayList<>();
-        try (var notes = Files.walk(home)) {
-            for (Path output :
-                    notes.filter(file -> file.toString().endsWith(".out")).toList()) {
-                for (MatchResult started :
-                        STARTED.matcher(Files.readString(output)).results().toList()) {
-                    ProcessHandle.of(Long.parseLong(started.group(1))).ifPresent(nodes::add);
-                }
+        for (Path output : LiveFiles.under(home).stream()
+                .filter(file -> file.toString().endsWith(".out"))
+                .toList()) {
+            for (MatchResult started :
+                    STARTED.matcher(Files.readString(output)).results().toList()) {
+                ProcessHandle.of(Long.parseLong(started.group(1))).ifPresent(nodes::add);
             }
         }
         nodes.forEach(ProcessHandle::destroyForcibly);

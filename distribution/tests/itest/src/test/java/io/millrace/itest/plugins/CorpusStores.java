@@ -11,6 +11,7 @@ import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.PyIceberg;
 import io.millrace.itest.support.Result;
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.LiveFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -27,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -186,12 +186,9 @@ final class CorpusStores implements AutoCloseable {
         Path bucket = Files.createDirectory(directory.resolve("S3").resolve(name));
         return new Store(port, null, () -> {
             List<String> lines = new ArrayList<>();
-            try (Stream<Path> files = Files.walk(bucket)) {
-                for (Path object : files.filter(Files::isRegularFile).toList()) {
-                    lines.addAll(new String(Files.readAllBytes(object), UTF_8)
-                            .lines()
-                            .toList());
-                }
+            for (Path object : LiveFiles.under(bucket)) {
+                lines.addAll(
+                        new String(Files.readAllBytes(object), UTF_8).lines().toList());
             }
             return lines.stream().sorted().toList();
         });

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.Pause;
 import io.millrace.itest.support.SqlConnection;
+import io.millrace.testing.LiveFiles;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,7 +15,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -246,9 +245,8 @@ class SqlIT {
                     .as(node::output)
                     .isEmpty();
             assertThat(sql.run("TABLE sizes")).isEqualTo(shop.source.run(query));
-            try (Stream<Path> files = Files.walk(directory.resolve("data/sql/state"))) {
-                assertThat(files).anyMatch(file -> file.toString().endsWith(".sst"));
-            }
+            assertThat(LiveFiles.under(directory.resolve("data/sql/state")))
+                    .anyMatch(file -> file.toString().endsWith(".sst"));
             shop.source.run("UPDATE customers SET region = 'moved' WHERE id % 50 = 0");
             node.kill();
         }

@@ -6,14 +6,13 @@ import io.millrace.itest.support.FaultyS3;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.S3Server;
 import io.millrace.itest.support.SeveralNodes;
+import io.millrace.testing.LiveFiles;
 import io.millrace.testing.Suite;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -81,11 +80,10 @@ class TieredReplicaIT {
             TopicCheck.eventually(() -> assertThat(state(admin, tiered.topic).replicas())
                     .extracting(Node::id)
                     .containsExactly(second));
-            try (Stream<Path> files = Files.walk(nodes.data(1))) {
-                assertThat(files.filter(file -> file.getParent().endsWith("tiered-0")))
-                        .isNotEmpty()
-                        .noneMatch(file -> file.getFileName().toString().startsWith("%020d".formatted(0)));
-            }
+            assertThat(LiveFiles.under(nodes.data(1)).stream()
+                            .filter(file -> file.getParent().endsWith("tiered-0")))
+                    .isNotEmpty()
+                    .noneMatch(file -> file.getFileName().toString().startsWith("%020d".formatted(0)));
             assertThat(tiered.produce(batch(1, 0)))
                     .as("the offset of a duplicate")
                     .isZero();

@@ -3,12 +3,12 @@ package io.millrace.itest.upgrade;
 import static io.millrace.itest.upgrade.ArchivedCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The local checkpoints of {@link ThirdFormat}. Each is on the node that ran its task. */
 record ThirdFormatCheckpoints(ArchivedCluster cluster) {
@@ -80,10 +80,7 @@ record ThirdFormatCheckpoints(ArchivedCluster cluster) {
         for (int node : NODES) {
             Path root = root(node);
             if (Files.isDirectory(root)) {
-                try (Stream<Path> paths = Files.walk(root)) {
-                    paths.filter(Files::isRegularFile)
-                            .forEach(path -> files.add(new CheckpointFile(node, root.relativize(path))));
-                }
+                LiveFiles.under(root).forEach(path -> files.add(new CheckpointFile(node, root.relativize(path))));
             }
         }
         return files;
