@@ -54,6 +54,8 @@
   <logger name="io.debezium.connector.postgresql.PostgresReadOnlyIncrementalSnapshotChangeEventSource" level="ERROR"/>
   <!-- Logs an error for a group that does not exist yet. -->
   <logger name="org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler" level="OFF"/>
+  <!-- Warns whenever SQL polls for offsets that an open transaction holds. -->
+  <logger name="org.apache.kafka.clients.admin.internals.ListConsumerGroupOffsetsHandler" additivity="false"><appender-ref ref="file"/></logger>
   <!-- Logs every attempt to join a group on an external Kafka cluster. The node reports the cause once. -->
   <logger name="io.millrace.remote.group.Coordinator" level="OFF"/>
   <!-- Kafka Streams logs normal state restoration after a crash as errors. Job failures are reported separately. -->
