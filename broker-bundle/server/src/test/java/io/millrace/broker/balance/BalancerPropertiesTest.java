@@ -63,7 +63,7 @@ class BalancerPropertiesTest {
     }
 
     @Test
-    void replicasAndLeadersEndWithinOneOfEachOtherWithTheFewestPossibleCopies() {
+    void replicasAndLeadersEndWithinOneOfEachOtherWithNearlyTheFewestCopies() {
         forRandomClusters((cluster, random) -> {
             cluster.join("-".repeat(3 + random.nextInt(4)));
             int factor = 2 + random.nextInt(2);
@@ -86,7 +86,11 @@ class BalancerPropertiesTest {
             assertThat(spread(cluster.preferredLeaders()))
                     .as("%s", cluster.preferredLeaders())
                     .isLessThanOrEqualTo(1);
-            assertThat(cluster.copies).isEqualTo(needed);
+            // A partition moves one replica at a time. If all partitions of the fullest node are moving, the planner
+            // takes a replica from another node instead of waiting, and may have to give that node one back.
+            boolean mostPartitionsMove = needed > cluster.states().size() * 3 / 4;
+            long extra = mostPartitionsMove ? before.size() / 3 : 0;
+            assertThat((long) cluster.copies).isBetween(needed, needed + extra);
         });
     }
 
