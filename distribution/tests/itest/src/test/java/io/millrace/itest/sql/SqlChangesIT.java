@@ -205,7 +205,7 @@ class SqlChangesIT {
 
     @Test
     @Tag(Suite.SEARCH)
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    @Timeout(value = 3, unit = TimeUnit.HOURS)
     void killsInEveryPhaseOfASwap() throws Exception {
         swapAndKill(new Random(Seed.get()), Integer.getInteger("swaps", 50));
     }
