@@ -627,5 +627,6 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         if (current != null) {
             current.close();
         }
+        exclusion.close();
     }
 }

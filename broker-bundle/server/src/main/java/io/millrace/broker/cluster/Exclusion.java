@@ -30,6 +30,9 @@ public final class Exclusion {
 
     private final Path file;
     private final CompletableFuture<String> reason = new CompletableFuture<>();
+    private volatile boolean decommissioned;
+    /** Guarded by the monitor. */
+    private boolean closed;
 
     /** @param data the broker's data directory */
     Exclusion(Path data) {
@@ -87,12 +90,13 @@ public final class Exclusion {
 
     /** Excludes this node after a moment, because its decommission has ended. */
     void onDecommissioned() {
+        decommissioned = true;
         CompletableFuture.delayedExecutor(DECOMMISSION_DELAY_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread)
                 .execute(() -> exclude(DECOMMISSIONED));
     }
 
     private synchronized void exclude(String cause) {
-        if (reason.isDone()) {
+        if (closed || reason.isDone()) {
             return;
         }
         if (cause.equals(DECOMMISSIONED)) {
@@ -100,6 +104,19 @@ public final class Exclusion {
         } else {
             LOG.error("this node stops serving: {}", cause);
         }
+        store(cause);
+        reason.complete(cause);
+    }
+
+    /** Stores a decommission whose delay has not ended. Nothing is written or run afterwards. */
+    synchronized void close() {
+        if (decommissioned && !closed && !reason.isDone()) {
+            store(DECOMMISSIONED);
+        }
+        closed = true;
+    }
+
+    private void store(String cause) {
         try {
             DurableFile.replace(file, cause + "\n");
         } catch (IOException e) {
@@ -108,7 +125,6 @@ public final class Exclusion {
                     file,
                     e.toString());
         }
-        reason.complete(cause);
     }
 
     /** Returns the reason; empty while the node may serve. */
