@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -44,6 +45,8 @@ final class LogDirCheckpoint {
     private int owed;
     /** Likewise: the partitions whose recovery points have moved since the file was written. */
     private final Set<TopicPartition> moved = new HashSet<>();
+    /** A start detects a missing log only if the file lists it, so a new one is listed even if the count is unchanged. */
+    private final AtomicBoolean hasNewLogs = new AtomicBoolean();
 
     /**
      * @param logs      those in the folder, as they come and go
@@ -77,6 +80,9 @@ final class LogDirCheckpoint {
         } catch (RuntimeException | Error e) {
             due.forEach(queue::defer);
             throw e;
+        }
+        if (hasNewLogs.getAndSet(false)) {
+            told = -1;
         }
         int count = logs.size();
         if (!moved.isEmpty() || count != told) {
@@ -177,6 +183,7 @@ final class LogDirCheckpoint {
 
     /** Logs were made. What the file says of deleted ones of the same names would vouch for bytes of theirs that nobody synced. */
     synchronized void begun(List<SegmentedLog> made) throws IOException {
+        hasNewLogs.set(true);
         if (made.stream().anyMatch(log -> stored.containsKey(log.topicPartition()))) {
             write(Map.of());
         }

@@ -58,11 +58,13 @@ final class LogDirFiles {
     record Found(boolean clean, FileTime closedAt, Map<TopicPartition, Long> recoveryPoints, Optional<Map<TopicPartition, ClosedLog>> closed,
                  List<PartitionFolder> partitions, Map<TopicPartition, Path> arriving) {
 
-        /** The partitions that had records here when the node ran last, as far as the checkpoints tell. */
+        /** The partitions that may have had records here when the node ran last, as far as the checkpoints tell. */
         Set<TopicPartition> expected() {
             Set<TopicPartition> expected = new HashSet<>();
             recoveryPoints.forEach((partition, offset) -> {
-                if (offset > 0) {
+                // While a log's records are durable only in the journal, its recovery point stays at 0.
+                boolean wasClosed = clean && closed.map(logs -> logs.containsKey(partition)).orElse(true);
+                if (offset > 0 || !wasClosed) {
                     expected.add(partition);
                 }
             });

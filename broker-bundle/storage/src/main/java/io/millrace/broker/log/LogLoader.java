@@ -146,7 +146,7 @@ final class LogLoader {
         return found;
     }
 
-    /** Partitions that had records when the node ran last, and whose logs were not found. */
+    /** Partitions that may have had records when the node ran last, and whose logs were not found. */
     Set<TopicPartition> vanished() {
         Set<TopicPartition> vanished = new HashSet<>(expected);
         vanished.removeAll(logs.keySet());

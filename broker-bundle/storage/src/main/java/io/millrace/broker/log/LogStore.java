@@ -249,7 +249,7 @@ public final class LogStore implements AutoCloseable {
     public List<PartitionLog> reopen(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
         if (!incomplete) {
             partitions.stream().filter(partition -> incompleteLogs.contains(partition) && !logs.containsKey(partition)).forEach(partition ->
-                    LOG.error("{}: the partition's directory is missing, although it had records; this replica starts empty", partition));
+                    LOG.error("{}: the partition's directory is missing, with any records that it had; this replica starts empty", partition));
             List<PartitionLog> opened = openOrCreate(partitions, topicId, config);
             partitions.stream().filter(vanished::contains).forEach(partition -> logs.get(partition).replacesLostLog());
             return opened;
