@@ -160,7 +160,31 @@ final class LogCheckpoint {
     boolean store(boolean complete) throws IOException {
         locks.renaming().lock();
         try {
-            return storeAlone(complete);
+            if (!isActiveSegmentRemoved()) {
+                return storeAlone(complete);
+            }
+            IOException removed = new NoSuchFileException(segments.active().logFile().toString(), null, "removed while in use");
+            try {
+                // The new recovery point tells the next start that records are missing.
+                storeAlone(false);
+            } catch (IOException | RuntimeException e) {
+                removed.addSuppressed(e);
+            }
+            throw availability.fail("has lost its active segment", removed);
+        } finally {
+            locks.renaming().unlock();
+        }
+    }
+
+    /** Writes to a removed file succeed, and so does fsync. False for a log that is not online. */
+    boolean isActiveSegmentRemoved() {
+        locks.renaming().lock();
+        try {
+            if (!availability.isOnline()) {
+                return false;
+            }
+            Segment active = segments.active();
+            return active.bytes() > 0 && Files.notExists(active.logFile());
         } finally {
             locks.renaming().unlock();
         }
@@ -190,10 +214,6 @@ final class LogCheckpoint {
             newEpochs = complete || durable > recoveryPoint ? epochs.unwritten() : null;
         } finally {
             locks.appending().unlock();
-        }
-        if (active.bytes() > 0 && Files.notExists(active.logFile())) {
-            // Writes to a removed file succeed, and so does fsync.
-            throw availability.fail("has lost its active segment", new NoSuchFileException(active.logFile().toString(), null, "removed while in use"));
         }
         if (newEpochs != null) {
             newEpochs.write();

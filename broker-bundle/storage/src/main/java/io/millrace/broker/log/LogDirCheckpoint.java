@@ -110,6 +110,10 @@ final class LogDirCheckpoint {
                 continue;
             }
             try {
+                if (log.flush().syncedOffset() < log.endOffset() && log.checkpoint().isActiveSegmentRemoved()) {
+                    // A log that commits through the journal might not be synced, and so not be checked, for hours.
+                    log.flush().sync();
+                }
                 boolean wrote = log.checkpoint().isOwed() && log.checkpoint().store(false);
                 wrote |= log.replica().storeManifest();
                 written += wrote ? 1 : 0;
