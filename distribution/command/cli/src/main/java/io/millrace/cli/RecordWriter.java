@@ -159,6 +159,14 @@ final class RecordWriter implements AutoCloseable {
                         cause);
             }
         }
+        if (cause instanceof TimeoutException && cause.getMessage().startsWith("Expiring")) {
+            // The producer has metadata, so TLS and authentication work. It does not tell which error it has retried.
+            return new IOException(
+                    first.label() + " (" + first.bytes() + " bytes) was not acknowledged within delivery.timeout.ms;"
+                            + " check 'millrace status' for too few in-sync replicas, an offline partition or a full"
+                            + " disk, and max.message.bytes of topic " + topic + writtenSuffix(),
+                    cause);
+        }
         return new IOException(
                 first.label() + ": " + KafkaResults.toIOException(cause).getMessage() + writtenSuffix(), cause);
     }

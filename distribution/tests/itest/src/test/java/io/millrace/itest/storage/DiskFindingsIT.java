@@ -74,6 +74,26 @@ class DiskFindingsIT {
         }
     }
 
+    @Test
+    void producingToAPartitionWhoseSegmentWasRemovedPointsToTheStatus() throws Exception {
+        try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
+            succeed(node, "topic", "create", "payments", "--partitions", "1");
+            succeed(node, "produce", "payments", "acknowledged");
+            Files.delete(node.data().resolve("broker/logs/payments-0/00000000000000000000.log"));
+            // This write fails only if a checkpoint has already noticed the removal.
+            run(node, "produce", "payments", "lost");
+            node.await("the finding", () -> run(node, "status").output().contains("has lost its active segment"));
+
+            assertThat(run(node, "produce", "payments", "rejected").output())
+                    .contains("was not acknowledged", "millrace status")
+                    .doesNotContain("TLS");
+
+            succeed(node, "stop");
+            node.restart(Millrace.home());
+            assertDegraded(node, "with lost records: payments-0");
+        }
+    }
+
     /** The topic's partitions must not collide with the journal's files. */
     @Test
     void aJournalThatWasDeletedAfterACrashIsReported() throws Exception {
