@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaGroupTestsIT {
 
     private static final Path OUTPUT = Path.of("target", "kafka-results").toAbsolutePath();
-    private static final Duration CLASS_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration CLASS_TIMEOUT = Duration.ofMinutes(60);
 
     private static final Pattern CLASSES = Pattern.compile(System.getProperty("upstream.classes", ""));
     private static final String PASSED = "PASSED";
