@@ -109,10 +109,10 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         try {
             value = Long.parseLong(values.get(key));
         } catch (NumberFormatException _) {
-            throw new IllegalStateException(key + "=" + values.get(key) + " is not a number; correct it in millrace.properties");
+            throw new IllegalStateException(key + "=" + values.get(key) + " is not a number; correct it in millrace.properties or --set");
         }
         if (value < min || value > max) {
-            throw new IllegalStateException(key + "=" + value + " is outside the range " + min + " to " + max + "; correct it in millrace.properties");
+            throw new IllegalStateException(key + "=" + value + " is outside the range " + min + " to " + max + "; correct it in millrace.properties or --set");
         }
         return value;
     }

@@ -60,6 +60,6 @@ public record CoordinatorSettings(int offsetsPartitions, int transactionPartitio
         } catch (NumberFormatException _) {
             // Told below.
         }
-        throw new IllegalStateException(key + "=" + value + " is not a number from " + min + " to " + Integer.MAX_VALUE + "; correct it in millrace.properties");
+        throw new IllegalStateException(key + "=" + value + " is not a number from " + min + " to " + Integer.MAX_VALUE + "; correct it in millrace.properties or --set");
     }
 }

@@ -87,7 +87,7 @@ public record TlsFiles(Map<String, String> settings) {
         try {
             return definition.parse(kafkaSettings);
         } catch (ConfigException e) {
-            throw new IllegalStateException(e.getMessage() + "; correct it in millrace.properties");
+            throw new IllegalStateException(e.getMessage() + "; correct it in millrace.properties or --set");
         }
     }
 

@@ -94,7 +94,7 @@ final class GroupSettingsFilter {
         String removed = settings.remove(key);
         if (removed != null) {
             warnings.accept(key + "=" + removed + " is ignored, and the default " + value(key) + " applies: " + reason
-                    + "; correct it in millrace.properties");
+                    + "; correct it in millrace.properties or --set");
         }
     }
 }

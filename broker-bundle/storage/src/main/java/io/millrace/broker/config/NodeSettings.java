@@ -47,7 +47,7 @@ public final class NodeSettings {
                 try {
                     checked.put(name, BrokerKeys.get(name).check(value));
                 } catch (InvalidConfigurationException refused) {
-                    throw new IllegalStateException(refused.getMessage() + "; correct it in millrace.properties");
+                    throw new IllegalStateException(refused.getMessage() + "; correct it in millrace.properties or --set");
                 }
             }
         });

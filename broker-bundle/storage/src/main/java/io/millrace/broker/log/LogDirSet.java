@@ -44,7 +44,7 @@ final class LogDirSet implements AutoCloseable {
             return LogDir.open(folder, where.registry(), settings, times, threads);
         } catch (IOException e) {
             if (where.folders().size() == 1) {
-                throw new IllegalStateException("cannot write to the data directory " + folder + " (" + e + "); make it writable, or choose another with --data", e);
+                throw new IllegalStateException("cannot write to the data directory " + folder + " (" + e + "); make it writable, or choose another with --data or log.dirs", e);
             }
             return LogDir.failed(folder, e);
         }

@@ -106,7 +106,7 @@ class NodeSettingsTest {
     @Test
     void aWrongFixedValueSaysWhereToCorrectIt() {
         assertThatThrownBy(() -> NodeSettings.of(Map.of("log.retention.ms", "-5")))
-                .hasMessage("Invalid value -5 for configuration log.retention.ms: it must be at least -1; correct it in millrace.properties");
+                .hasMessage("Invalid value -5 for configuration log.retention.ms: it must be at least -1; correct it in millrace.properties or --set");
         assertThatThrownBy(() -> NodeSettings.of(Map.of("log.cleaner.min.compaction.lag.ms", "10", "log.cleaner.max.compaction.lag.ms", "5")))
                 .hasMessageContaining("min.compaction.lag.ms (10) is greater than max.compaction.lag.ms (5)");
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "status", mixinStandardHelpOptions = true, description = "Show problems with their fixes, nodes, and how far each source, view, sink, connector and job is behind.", exitCodeListHeading = "Exit code:%n",
-        exitCodeList = {"0:running and healthy", "1:not running or not reachable", "2:invalid usage",
+        exitCodeList = {"0:running, and every component is OK or STARTING", "1:not running or not reachable", "2:invalid usage",
             Status.TROUBLED + ":running, but a component is DEGRADED or FAILED; the first lines show the cause"})
 final class Status implements Callable<Integer> {
 
