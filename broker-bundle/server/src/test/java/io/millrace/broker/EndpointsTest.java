@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.millrace.api.port.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -141,7 +142,7 @@ class EndpointsTest {
     @Test
     void anAddressThatWasGivenIsEnoughWhereTheOtherFamilyIsTaken() throws Exception {
         assumeThat(NetworkInterface.getByInetAddress(IPV6)).as("a machine with IPv6").isNotNull();
-        try (ServerSocket other = new ServerSocket(0, 1, IPV6)) {
+        try (ServerSocket other = new ServerSocket(FreePort.find(), 1, IPV6)) {
             start("listen", "127.0.0.1:" + other.getLocalPort());
             assertThat(isReached("127.0.0.1", port())).isTrue();
         }
@@ -150,7 +151,7 @@ class EndpointsTest {
     @Test
     void aPortThatIsTakenOnOneFamilyIsNamed() throws Exception {
         assumeThat(NetworkInterface.getByInetAddress(IPV6)).as("a machine with IPv6").isNotNull();
-        try (ServerSocket other = new ServerSocket(0, 1, IPV6)) {
+        try (ServerSocket other = new ServerSocket(FreePort.find(), 1, IPV6)) {
             assertThatThrownBy(() -> start("listen", "localhost:" + other.getLocalPort())).isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("cannot listen on [::1]:" + other.getLocalPort()).hasMessageContaining("--listen");
         }
