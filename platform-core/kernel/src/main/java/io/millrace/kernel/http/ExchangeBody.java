@@ -42,6 +42,11 @@ final class ExchangeBody extends FilterInputStream implements DuplexBody {
     }
 
     @Override
+    public void close() {
+        // The exchange closes the stream, after LingeringClose has read the rest of a rejected body.
+    }
+
+    @Override
     public void restartLimit() {
         in = new BoundedBody(exchange.getRequestBody(), limit);
         if (memory != null) {

@@ -202,6 +202,9 @@ public final class HttpListener implements AutoCloseable {
             }
             String method = METHODS.contains(exchange.getRequestMethod()) ? exchange.getRequestMethod() : "other";
             traffic.answered(routed.path, method, answer.status(), System.nanoTime() - began);
+            if (exchange.getResponseCode() >= 400) {
+                LingeringClose.drain(exchange);
+            }
         } catch (IOException e) {
             LOG.debug("client {} disconnected: {}", exchange.getRemoteAddress(), e.getMessage());
         } catch (RuntimeException | LinkageError | OutOfMemoryError e) {

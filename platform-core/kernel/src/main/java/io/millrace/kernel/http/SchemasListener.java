@@ -99,6 +99,7 @@ public final class SchemasListener {
                 if (!isHead) {
                     exchange.getResponseBody().write(body);
                 }
+                LingeringClose.drain(exchange);
             }
         }
     }

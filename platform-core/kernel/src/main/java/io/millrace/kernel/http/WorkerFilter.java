@@ -113,6 +113,7 @@ final class WorkerFilter extends Filter {
             if (!isHead) {
                 exchange.getResponseBody().write(body);
             }
+            LingeringClose.drain(exchange);
         }
     }
 }
