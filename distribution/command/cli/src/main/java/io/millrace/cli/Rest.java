@@ -156,6 +156,13 @@ final class Rest {
             throw new IOException(url + " is not trusted: " + untrusted.getMessage() + "; pass the CA certificate (PEM) with --ca or MILLRACE_CA", untrusted);
         } catch (java.net.ConnectException | java.net.SocketTimeoutException silent) {
             throw new IOException("no response from " + url + ": " + silent.getMessage() + "; check that a Millrace node is running at this address", silent);
+        } catch (IOException failure) {
+            // The JDK has no exception type for this.
+            if (!"Error writing request body to server".equals(failure.getMessage())) {
+                throw failure;
+            }
+            throw new IOException(url + " closed the connection during the upload; check 'millrace status', your permissions,"
+                    + " and the size limits plugin.max.bytes and http.body.max.bytes", failure);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  */
 final class LingeringClose {
 
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int BUFFER_BYTES = 8192;
 
     private LingeringClose() {}

@@ -91,11 +91,11 @@ class LingeringCloseTest {
     }
 
     @Test
-    void aSlowBodyIsAbandonedAfterTenSeconds() throws IOException {
+    void aSlowBodyIsAbandonedAfterThirtySeconds() throws IOException {
         InputStream body = new ByteArrayInputStream(new byte[MIB]);
         AtomicLong seconds = new AtomicLong(-1);
         LingeringClose.discard(body, () -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet()));
-        assertThat(seconds).hasValue(10);
+        assertThat(seconds).hasValue(30);
         assertThat(body).isNotEmpty();
     }
 
