@@ -202,9 +202,7 @@ public final class HttpListener implements AutoCloseable {
             }
             String method = METHODS.contains(exchange.getRequestMethod()) ? exchange.getRequestMethod() : "other";
             traffic.answered(routed.path, method, answer.status(), System.nanoTime() - began);
-            if (exchange.getResponseCode() >= 400) {
-                LingeringClose.drain(exchange);
-            }
+            LingeringClose.drain(exchange);
         } catch (IOException e) {
             LOG.debug("client {} disconnected: {}", exchange.getRemoteAddress(), e.getMessage());
         } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
@@ -336,6 +334,9 @@ public final class HttpListener implements AutoCloseable {
         // Browsers would ask by a window of their own, also for what the page does; it has one for that.
         if (answer.status() == UNKNOWN && !exchange.getRequestHeaders().containsKey("Sec-Fetch-Mode")) {
             exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Millrace\", charset=\"UTF-8\"");
+        }
+        if (answer.status() >= 400) {
+            LingeringClose.prepare(exchange);
         }
         boolean bodiless = exchange.getRequestMethod().equals("HEAD") || answer.body().length == 0;
         exchange.sendResponseHeaders(answer.status(), bodiless ? -1 : answer.body().length);

@@ -95,6 +95,7 @@ public final class SchemasListener {
             boolean isHead = exchange.getRequestMethod().equals("HEAD");
             try (exchange) {
                 exchange.getResponseHeaders().set("Content-Type", "application/json");
+                LingeringClose.prepare(exchange);
                 exchange.sendResponseHeaders(isRoot ? 200 : 404, isHead ? -1 : body.length);
                 if (!isHead) {
                     exchange.getResponseBody().write(body);

@@ -109,6 +109,7 @@ final class WorkerFilter extends Filter {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Millrace\", charset=\"UTF-8\"");
             }
             boolean isHead = exchange.getRequestMethod().equals("HEAD");
+            LingeringClose.prepare(exchange);
             exchange.sendResponseHeaders(error.status(), isHead ? -1 : body.length);
             if (!isHead) {
                 exchange.getResponseBody().write(body);

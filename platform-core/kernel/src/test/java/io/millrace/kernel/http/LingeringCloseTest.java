@@ -59,6 +59,7 @@ class LingeringCloseTest {
         "/all, 32, false, 413, http.body.max.bytes",
         "/all, 32, true, 413, http.body.max.bytes",
         "/none, 16, false, 400, malformed",
+        "/none, 0, true, 400, malformed",
         "/unknown, 16, false, 503, still starting"
     })
     void aClientThatWritesBeforeItReadsGetsTheError(
@@ -76,16 +77,18 @@ class LingeringCloseTest {
             }
         }
         assertThat(connection.getResponseCode()).isEqualTo(status);
+        assertThat(connection.getHeaderField("Connection")).isEqualTo(mebibytes == 0 ? null : "close");
         assertThat(connection.getErrorStream()).asString(UTF_8).contains(message);
     }
 
     @Test
-    void theErrorDoesNotWaitForTheBody() throws IOException {
+    void theErrorDoesNotWaitForTheEndOfALargeBody() throws IOException {
         try (Socket socket = new Socket(uri("/").getHost(), uri("/").getPort());
                 BufferedReader response = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))) {
             socket.setSoTimeout(60_000);
             String request = "POST /all HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + (LIMIT + 1) + "\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(UTF_8));
+            socket.getOutputStream().write(new byte[MIB]);
             assertThat(response.readLine()).startsWith("HTTP/1.1 413");
         }
     }
