@@ -4,6 +4,7 @@ import io.millrace.api.http.HttpError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,6 +25,15 @@ final class NodeFiles {
     /** Smaller files are hashed every time, since they may change twice within one timestamp. */
     private static final int REMEMBERED_BYTES = 1 << 16;
 
+    private static final int MAX_ATTEMPTS = 100;
+    private static final String JOBS = "streams/jobs";
+    /** The plugin list is hashed before the rest is listed: the files that it names were there before it. */
+    private static final List<String> ROOTS = List.of("plugins/plugins.json", "plugins/files", "plugins/sources", JOBS);
+
+    private interface Listing<T> {
+        T run() throws IOException;
+    }
+
     /** @param path relative to the data directory, with slashes */
     record File(String path, long size, String sha256) {}
 
@@ -36,15 +46,33 @@ final class NodeFiles {
         this.data = data;
     }
 
-    /** The plugin list comes first: the files that it names were there before it. */
     List<File> list() throws IOException {
+        return retrying(this::listOnce);
+    }
+
+    /** Starts again if a file vanishes. Skipping it could leave a plugin list without the file that it names. */
+    private static <T> T retrying(Listing<T> listing) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return listing.run();
+            } catch (NoSuchFileException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<File> listOnce() throws IOException {
         List<File> files = new ArrayList<>();
         Map<Version, File> current = new HashMap<>();
-        for (Path path : paths()) {
-            Version version = new Version(path, Files.size(path), Files.getLastModifiedTime(path));
-            File known = version.size < REMEMBERED_BYTES ? null : hashed.get(version);
-            files.add(known == null ? hash(path) : known);
-            current.put(version, files.getLast());
+        for (String root : ROOTS) {
+            for (Path path : filesIn(root)) {
+                Version version = new Version(path, Files.size(path), Files.getLastModifiedTime(path));
+                File known = version.size < REMEMBERED_BYTES ? null : hashed.get(version);
+                files.add(known == null ? hash(path) : known);
+                current.put(version, files.getLast());
+            }
         }
         hashed = current;
         return files;
@@ -58,7 +86,7 @@ final class NodeFiles {
 
     /** Serves only the files that {@link #list} names. */
     byte[] read(String path, long from, int maxBytes) throws IOException {
-        Path file = paths().stream()
+        Path file = retrying(this::paths).stream()
                 .filter(candidate -> name(candidate).equals(path))
                 .findFirst()
                 .orElseThrow(() -> new NoSuchFileException(path + " is not a file of a backup, or has been removed"));
@@ -72,12 +100,10 @@ final class NodeFiles {
     }
 
     private List<Path> paths() throws IOException {
-        List<Path> paths = new ArrayList<>(filesIn("plugins/plugins.json"));
-        paths.addAll(filesIn("plugins/files"));
-        paths.addAll(filesIn("plugins/sources"));
-        filesIn("streams/jobs").stream()
-                .filter(file -> file.toString().endsWith(".json"))
-                .forEach(paths::add);
+        List<Path> paths = new ArrayList<>();
+        for (String root : ROOTS) {
+            paths.addAll(filesIn(root));
+        }
         return paths;
     }
 
@@ -86,7 +112,12 @@ final class NodeFiles {
             return List.of();
         }
         try (Stream<Path> tree = Files.walk(data.resolve(name))) {
-            return tree.filter(Files::isRegularFile).sorted().toList();
+            return tree.filter(file -> !name.equals(JOBS) || file.toString().endsWith(".json"))
+                    .filter(Files::isRegularFile)
+                    .sorted()
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
