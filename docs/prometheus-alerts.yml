@@ -24,6 +24,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The journal of {{ $labels.instance }} was missing or damaged after a crash. Run millrace status on that node."
+      - alert: MillraceMetadataLost
+        expr: millrace_metadata_journal_incomplete > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} may have lost its last changes to topics, users and ACLs. Run millrace status on that node."
       - alert: MillraceSlowDisk
         expr: histogram_quantile(0.99, rate(millrace_log_flush_seconds_bucket[5m])) > 0.5
         for: 10m

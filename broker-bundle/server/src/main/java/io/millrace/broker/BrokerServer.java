@@ -46,6 +46,7 @@ import io.millrace.broker.log.LossListener;
 import io.millrace.broker.log.clean.LogCleaner;
 import io.millrace.broker.login.InitialUsers;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.MetadataLoss;
 import io.millrace.broker.metadata.NodeImage.Address;
 import io.millrace.broker.metadata.TieredTopics;
 import io.millrace.broker.monitor.BrokerMeters;
@@ -116,11 +117,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
     private final Quotas quotas;
     private final Tiering tiering;
     private final Mirroring mirroring;
+    private final MetadataLoss metadataLoss;
     private final Deque<AutoCloseable> parts;
 
     private BrokerServer(ClusterMetadata metadata, LogStore store, List<Listener> listeners, Handlers handlers, Coordinators coordinators, Cluster cluster,
             LocalLogs localLogs, SharedCluster shared, InProcessMembers members, LogCleaner cleaner, MeterSource meters, Security security,
-            Quotas quotas, Tiering tiering, Deque<AutoCloseable> parts) {
+            Quotas quotas, Tiering tiering, MetadataLoss metadataLoss, Deque<AutoCloseable> parts) {
         this.metadata = metadata;
         this.store = store;
         this.listeners = listeners;
@@ -135,6 +137,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         this.security = security;
         this.quotas = quotas;
         this.tiering = tiering;
+        this.metadataLoss = metadataLoss;
         this.parts = parts;
         this.mirroring = opened(parts, new Mirroring(metadata, () -> clientSettings("Platform:mirror")));
     }
@@ -291,11 +294,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     outer.stream().map(one -> one.endpoint().listener() + "://" + text(one.endpoint().node())).collect(Collectors.joining(", ")),
                     metadata.image().topics().size(), (System.nanoTime() - began) / 1_000_000);
             List<Listener> listeners = Stream.concat(outer.stream(), Stream.of(internal)).toList();
+            MetadataLoss metadataLoss = new MetadataLoss(folder.metadataJournal());
             MeterSource meters = new BrokerMeters(metadata, store, handlers, listeners, quotas, coordinators, () -> cluster.quorum().leader(),
-                    cluster::uncleanElections, Optional.ofNullable(cleaner), tiering::storage);
+                    cluster::uncleanElections, Optional.ofNullable(cleaner), tiering::storage, metadataLoss);
             tiering.start();
             return new BrokerServer(metadata, store, listeners, handlers, coordinators, cluster, new LocalPartitions(metadata, others, writers), shared, members,
-                    cleaner, meters, security, quotas, tiering, parts);
+                    cleaner, meters, security, quotas, tiering, metadataLoss, parts);
         } catch (RuntimeException failed) {
             closeAll(parts);
             throw failed instanceof IllegalStateException ? failed : new IllegalStateException("the broker cannot start: " + failed.getMessage(), failed);
@@ -449,7 +453,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
         return () -> Stream.of(logs, new DataLossHealth(metadata), new ReplicationHealth(metadata), new Imports(metadata), cleaning, tiering, mirroring,
-                cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
+                metadataLoss, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */

@@ -71,7 +71,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         FileJournal file;
         try {
             MissingJournal.check(journal, store);
-            file = FileJournal.open(journal);
+            file = FileJournal.open(journal, store.wasShutDownCleanly());
         } catch (IOException unusable) {
             throw new IllegalStateException("cannot open the metadata journal " + journal.toAbsolutePath() + ": " + unusable.getMessage()
                     + "; give this user read and write permission on it", unusable);

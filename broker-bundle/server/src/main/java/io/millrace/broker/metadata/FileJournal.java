@@ -33,23 +33,30 @@ final class FileJournal implements MetadataJournal {
 
     private final Path file;
     private final ReserveFile reserve;
+    private final boolean afterCleanShutdown;
     private FileChannel channel;
     private long compactedSize;
     private boolean failed;
 
-    private FileJournal(Path file, FileChannel channel) {
+    private FileJournal(Path file, FileChannel channel, boolean afterCleanShutdown) {
         this.file = file;
+        this.afterCleanShutdown = afterCleanShutdown;
         this.reserve = new ReserveFile(file.resolveSibling(file.getFileName() + ".reserve"));
         this.channel = channel;
     }
 
     static FileJournal open(Path file) throws IOException {
+        return open(file, false);
+    }
+
+    /** @param afterCleanShutdown whether a torn end is a {@link MetadataLoss}, because no crash explains it */
+    static FileJournal open(Path file, boolean afterCleanShutdown) throws IOException {
         boolean isNew = !Files.exists(file);
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         if (isNew) {
             syncFolder(file.toAbsolutePath().getParent());
         }
-        return new FileJournal(file, channel);
+        return new FileJournal(file, channel, afterCleanShutdown);
     }
 
     @Override
@@ -83,12 +90,15 @@ final class FileJournal implements MetadataJournal {
         if (next >= 0) {
             throw new IOException("record at byte " + start + " is damaged, and an intact record follows at byte " + next + "; restore it from a backup");
         }
+        if (afterCleanShutdown) {
+            new MetadataLoss(file).record();
+        }
         if (content.limit() - start >= HEADER && content.getInt(start) == content.limit() - start - HEADER) {
             Path copy = file.resolveSibling(file.getFileName() + ".damaged");
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
             LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; truncating it. After a power failure, the record was never acknowledged; "
                     + "if the disk is failing, the last metadata change is lost. The original file is saved as {}", file, start, copy);
-        } else {
+        } else if (!afterCleanShutdown) {
             LOG.warn("{}: torn record at byte {}, left by a crash before it was acknowledged; truncating it", file, start);
         }
         channel.truncate(start);

@@ -10,6 +10,7 @@ import io.millrace.broker.log.PartitionMeters;
 import io.millrace.broker.log.clean.CleanerMeters;
 import io.millrace.broker.log.clean.LogCleaner;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.MetadataLoss;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.metrics.RequestMeters;
 import io.millrace.broker.metrics.TrafficMeters;
@@ -36,10 +37,11 @@ public final class BrokerMeters implements MeterSource {
     private final ReplicaMeters replicas;
     private final Optional<LogCleaner> cleaner;
     private final Supplier<Optional<NodeTiers>> tiers;
+    private final MetadataLoss metadataLoss;
 
     public BrokerMeters(ClusterMetadata metadata, LogStore store, Handlers handlers, List<Listener> listeners, Quotas quotas,
             Coordinators coordinators, IntSupplier controller, LongSupplier uncleanElections, Optional<LogCleaner> cleaner,
-            Supplier<Optional<NodeTiers>> tiers) {
+            Supplier<Optional<NodeTiers>> tiers, MetadataLoss metadataLoss) {
         this.metadata = metadata;
         this.store = store;
         this.handlers = handlers;
@@ -49,12 +51,14 @@ public final class BrokerMeters implements MeterSource {
         this.replicas = new ReplicaMeters(metadata, controller, uncleanElections);
         this.cleaner = cleaner;
         this.tiers = tiers;
+        this.metadataLoss = metadataLoss;
     }
 
     @Override
     public void tell(Meters meters) {
         new NodeMeters(metadata, store, handlers).tell(meters);
         replicas.register(meters);
+        metadataLoss.register(meters);
         DiskIoMeters.register(meters);
         sockets.tell(meters);
         quotas.tell(meters);

@@ -392,6 +392,11 @@ public final class LogStore implements AutoCloseable {
         incompleteLogs.markReported();
     }
 
+    /** Whether the previous process left the marker of a clean shutdown in every log directory. */
+    public boolean wasShutDownCleanly() {
+        return closedInOrder;
+    }
+
     /** Whether the process before this one closed every log, and each is as it was left or among the {@link #lostPartitions}. */
     public boolean isAsClosed() {
         return closedInOrder && logs.values().stream().allMatch(log -> log.isAsClosed() || log.lacksRecords());

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +121,28 @@ class DiskFindingsIT {
             Files.delete(logs.resolve("journal.incomplete"));
             node.await("a healthy node", () -> run(node, "status").exitCode() == 0);
             assertGauge(node, "millrace_log_incomplete_journals", 0);
+        }
+    }
+
+    @Test
+    void aLostMetadataChangeIsReportedUntilTheOperatorClearsIt() throws Exception {
+        try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
+            succeed(node, "topic", "create", "payments", "--partitions", "1");
+            succeed(node, "stop");
+            Path journal = node.data().resolve("broker/metadata.journal");
+            byte[] complete = Files.readAllBytes(journal);
+            Files.write(journal, Arrays.copyOf(complete, complete.length - 1));
+
+            node.restart(Millrace.home());
+            assertDegraded(node, "was damaged after a clean shutdown");
+            succeed(node, "stop");
+            node.restart(Millrace.home());
+            assertDegraded(node, "was damaged after a clean shutdown");
+            assertGauge(node, "millrace_metadata_journal_incomplete", 1);
+
+            Files.delete(node.data().resolve("broker/metadata.journal.incomplete"));
+            assertThat(run(node, "status").output()).doesNotContain("was damaged after a clean shutdown");
+            assertGauge(node, "millrace_metadata_journal_incomplete", 0);
         }
     }
 
