@@ -16,6 +16,14 @@ public interface LocalLogs {
     /** @return what tells the topic from an earlier one of its name, as Kafka's tools write it (KIP-516); empty if there is no such topic */
     Optional<String> topicId(String topic);
 
+    /** On an external cluster, topic metadata is cached for a second. After this call, it is fetched again before its next use. */
+    default void invalidateMetadata() {
+    }
+
+    /** As {@link #invalidateMetadata()}, for one topic and without the list of {@link #topics}. */
+    default void invalidateMetadata(String topic) {
+    }
+
     /** @return a reader of the partition, which goes on when another node leads it; empty if there is no such partition */
     Optional<LogReader> reader(String topic, int partition);
 

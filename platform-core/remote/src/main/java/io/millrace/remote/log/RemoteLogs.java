@@ -39,6 +39,16 @@ public final class RemoteLogs implements LocalLogs, AutoCloseable {
     }
 
     @Override
+    public void invalidateMetadata() {
+        topics.invalidateAll();
+    }
+
+    @Override
+    public void invalidateMetadata(String topic) {
+        topics.invalidate(topic);
+    }
+
+    @Override
     public Optional<LogReader> reader(String topic, int partition) {
         return topics.find(topic)
                 .filter(found -> partition < found.partitions().size())

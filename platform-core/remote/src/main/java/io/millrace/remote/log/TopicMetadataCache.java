@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
@@ -22,27 +23,33 @@ final class TopicMetadataCache {
     private static final int TIMEOUT_SECONDS = 30;
 
     /** A request for one topic, which all callers share while it is under way and until it expires. */
-    private static final class Entry {
+    private final class Entry {
         final KafkaFuture<TopicDescription> response;
+        final long requestedIn;
         final long requestedNanos = System.nanoTime();
         volatile boolean used;
 
-        Entry(KafkaFuture<TopicDescription> response) {
+        Entry(KafkaFuture<TopicDescription> response, long requestedIn) {
             this.response = response;
+            this.requestedIn = requestedIn;
         }
 
         boolean isExpired() {
-            return response.isDone() && System.nanoTime() - requestedNanos > TTL_NANOS;
+            return requestedIn != generation.get()
+                    || (response.isDone() && System.nanoTime() - requestedNanos > TTL_NANOS);
         }
     }
 
     private final Admin admin;
     private final Map<String, Entry> topics = new ConcurrentHashMap<>();
     private final Object refreshLock = new Object();
-    /** Null until first requested. Guarded by the monitor, as is the time of the fetch. */
+    /** Is read before each request, so an invalidation also expires the responses that are under way. */
+    private final AtomicLong generation = new AtomicLong();
+    /** Null until first requested. Guarded by the monitor, as are the time and generation of the fetch. */
     private Set<String> names;
 
     private long namesFetchedNanos;
+    private long namesGeneration;
 
     TopicMetadataCache(Admin admin) {
         this.admin = admin;
@@ -80,24 +87,34 @@ final class TopicMetadataCache {
                 }
             });
             Map<String, Entry> requested = new HashMap<>();
+            long requestedIn = generation.get();
             admin.describeTopics(wanted)
                     .topicNameValues()
-                    .forEach((name, response) -> requested.put(name, new Entry(response)));
+                    .forEach((name, response) -> requested.put(name, new Entry(response, requestedIn)));
             topics.putAll(requested);
             return requested.get(topic);
         }
     }
 
-    /** Drops the cached entry after a leader did not respond, because leadership may have moved. */
+    /** Takes the lock, because a refresh could otherwise store an earlier request afterwards. */
     void invalidate(String topic) {
-        topics.remove(topic);
+        synchronized (refreshLock) {
+            topics.remove(topic);
+        }
+    }
+
+    /** The entries expire but stay, so that the topics in use still share one request. */
+    void invalidateAll() {
+        generation.incrementAndGet();
     }
 
     /** Returns the names of all non-internal topics, or throws {@link KafkaException} if the request fails. */
     synchronized Set<String> names() {
-        if (names == null || System.nanoTime() - namesFetchedNanos > TTL_NANOS) {
+        long requestedIn = generation.get();
+        if (names == null || namesGeneration != requestedIn || System.nanoTime() - namesFetchedNanos > TTL_NANOS) {
             names = Set.copyOf(await(admin.listTopics().names(), "the topics"));
             namesFetchedNanos = System.nanoTime();
+            namesGeneration = requestedIn;
         }
         return names;
     }

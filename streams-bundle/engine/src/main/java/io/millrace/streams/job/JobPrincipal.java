@@ -95,6 +95,16 @@ record JobPrincipal(String job) {
         }
 
         @Override
+        public void invalidateMetadata() {
+            logs.invalidateMetadata();
+        }
+
+        @Override
+        public void invalidateMetadata(String topic) {
+            logs.invalidateMetadata(topic);
+        }
+
+        @Override
         public Optional<LogReader> reader(String topic, int partition) {
             return logs.reader(topic, partition);
         }

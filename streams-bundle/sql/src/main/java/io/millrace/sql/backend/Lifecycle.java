@@ -63,7 +63,7 @@ record Lifecycle(Resources resources) {
         resources.catalog.update(catalog -> {
             catalog.checkNew(entry, parts.bound);
             entry.topics().keySet().stream()
-                    .filter(resources.topics::exists)
+                    .filter(topic -> resources.topics.latestId(topic).isPresent())
                     .findFirst()
                     .ifPresent(topic -> {
                         throw taken(topic);
@@ -213,7 +213,7 @@ record Lifecycle(Resources resources) {
         entry.topics()
                 .forEach((topic, id) -> resources
                         .topics
-                        .id(topic)
+                        .latestId(topic)
                         .filter(found -> id.isEmpty() || id.equals(found))
                         .ifPresent(_ -> topics.add(topic)));
         if (!topics.isEmpty()) {
@@ -230,7 +230,7 @@ record Lifecycle(Resources resources) {
     void removeJob(String job) {
         deleteJob(job);
         resources.topics.deleteGroup(job);
-        resources.topics.delete(resources.node.logs().topics().stream()
+        resources.topics.delete(resources.topics.list().stream()
                 .filter(topic -> topic.matches(Pattern.quote(job) + "-(\\d+|job\\.checkpoint)-(changelog|repartition)"))
                 .toList());
     }

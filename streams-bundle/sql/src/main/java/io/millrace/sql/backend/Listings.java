@@ -94,7 +94,7 @@ record Listings(Resources resources, Permissions permissions) {
 
     Result objects(ObjectKind kind) {
         Stream<Object[]> rows = kind == ObjectKind.TOPIC
-                ? resources.node.logs().topics().stream()
+                ? resources.topics.list().stream()
                         .sorted()
                         .filter(this::describes)
                         .map(topic -> new Object[] {

@@ -59,12 +59,12 @@ public final class EpochLog implements AutoCloseable {
 
     /** Returns the timeline, which may lack the last few milliseconds. */
     public Timeline timeline() {
-        return following ? timeline : sync();
+        return following || !topics.exists(NAME) ? timeline : sync();
     }
 
     /** Returns the timeline with every record that any node has appended. */
     public Timeline sync() {
-        Optional<String> id = topics.id(NAME);
+        Optional<String> id = topics.id(NAME).or(() -> topics.latestId(NAME));
         if (id.isEmpty()) {
             return timeline;
         }
@@ -146,7 +146,7 @@ public final class EpochLog implements AutoCloseable {
     }
 
     public void remove(Collection<String> keys) {
-        if (topics.exists(NAME)) {
+        if (topics.latestId(NAME).isPresent()) {
             keys.stream().map(key -> send(key, null)).toList().forEach(Node::await);
         }
     }

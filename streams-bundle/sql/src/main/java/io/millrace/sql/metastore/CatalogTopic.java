@@ -48,11 +48,13 @@ public final class CatalogTopic implements AutoCloseable {
         }
     }
 
+    private final Node node;
     private final Topics topics;
     private final SerialWriter writer;
     private volatile Snapshot snapshot = new Snapshot("", 0, Catalog.EMPTY, Map.of());
 
     public CatalogTopic(Node node) {
+        this.node = node;
         this.topics = new Topics(node);
         this.writer = new SerialWriter(node, NAME);
     }
@@ -76,7 +78,7 @@ public final class CatalogTopic implements AutoCloseable {
     }
 
     private Catalog readLatest() {
-        Optional<String> topicId = topics.id(NAME);
+        Optional<String> topicId = topics.id(NAME).or(() -> topics.latestId(NAME));
         if (topicId.isEmpty()) {
             return Catalog.EMPTY;
         }
@@ -86,6 +88,8 @@ public final class CatalogTopic implements AutoCloseable {
         if (known.topicId.equals(topicId.get()) && known.end == end) {
             return known.catalog;
         }
+        // The statement behind the change may have created or deleted topics, on any node.
+        node.logs().invalidateMetadata();
         // From the start, because compaction may have removed tombstones since the last read.
         Map<Bytes, byte[]> latest = new HashMap<>();
         reader.forEach(

@@ -100,6 +100,12 @@ public record Topics(Node node) {
         return node.logs().partitions(topic).isPresent();
     }
 
+    /** Lists the topics without the metadata cache of an external cluster. */
+    public Set<String> list() {
+        node.logs().invalidateMetadata();
+        return node.logs().topics();
+    }
+
     public int partitions(String topic) {
         return node.logs().partitions(topic).orElseThrow(() -> missing(topic));
     }
@@ -151,7 +157,7 @@ public record Topics(Node node) {
         } catch (TopicExistsException _) {
             created = false;
         }
-        if (!Node.eventually(() -> exists(topic) && id(topic).isPresent())) {
+        if (!Node.eventually(() -> latestId(topic).isPresent() && exists(topic))) {
             throw SqlState.IO_ERROR.error("topic " + topic + " was created, but this node does not see it");
         }
         return created ? id(topic) : Optional.empty();
@@ -159,6 +165,12 @@ public record Topics(Node node) {
 
     public Optional<String> id(String topic) {
         return node.logs().topicId(topic);
+    }
+
+    /** As {@link #id}, but without the metadata cache of an external cluster. */
+    public Optional<String> latestId(String topic) {
+        node.logs().invalidateMetadata(topic);
+        return id(topic);
     }
 
     public void delete(Collection<String> topics) {
@@ -170,7 +182,7 @@ public record Topics(Node node) {
                 continue;
             }
         }
-        Node.eventually(() -> topics.stream().noneMatch(this::exists));
+        Node.eventually(() -> topics.stream().allMatch(topic -> latestId(topic).isEmpty()));
     }
 
     public String setting(String topic, String name) {

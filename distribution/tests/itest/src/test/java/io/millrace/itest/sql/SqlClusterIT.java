@@ -89,7 +89,24 @@ class SqlClusterIT {
             String[] options = {"--kafka", kafka.bootstrap(), "--set", "session.timeout.ms=6000"};
             add(options);
             add(options);
+            assertDdlIsVisibleAtOnce(nodes.getFirst().sql, nodes.getLast().sql);
             exercise(options);
+        }
+    }
+
+    /** Each read leaves metadata in the reader's cache, which the writer's next statement outdates. */
+    private static void assertDdlIsVisibleAtOnce(SqlConnection writer, SqlConnection reader) throws SQLException {
+        for (int round = 0; round < 5; round++) {
+            assertThat(reader.run("SHOW TABLES")).isEmpty();
+            assertThat(reader.run("SHOW TOPICS")).noneMatch(topic -> topic.startsWith("reused|"));
+            writer.run("CREATE TABLE reused (id int PRIMARY KEY)");
+            assertThat(reader.run("SHOW TOPICS")).contains("reused|1");
+            reader.run("INSERT INTO reused VALUES (1)");
+            writer.run("DROP TABLE reused");
+            reader.run("CREATE TABLE reused (id int PRIMARY KEY)");
+            writer.run("INSERT INTO reused VALUES (2)");
+            assertThat(reader.run("TABLE reused")).containsExactly("2");
+            writer.run("DROP TABLE reused");
         }
     }
 
