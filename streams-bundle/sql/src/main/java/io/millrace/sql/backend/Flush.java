@@ -187,7 +187,21 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
                         && timeline.hasFollowedSwaps(id),
                 () -> resources.rest.jobFailure(current(view).jobName()));
         awaitStable(view, topic);
-        return Listings.problems(resources.topics.stablyCommitted(current(view).jobName()));
+        return stableProblems(view);
+    }
+
+    private Problems stableProblems(CatalogEntry view) {
+        while (true) {
+            String job = current(view).jobName();
+            Optional<Problems> problems = resources.topics.stablyCommitted(job).map(Listings::problems);
+            if (problems.isPresent()) {
+                return problems.get();
+            }
+            execution.cancellation().check();
+            resources.rest.jobFailure(job).ifPresent(reason -> {
+                throw stuck(view, reason);
+            });
+        }
     }
 
     /** Waits for the changes and schema changes that a source's database has committed. Returns the end offsets by topic id. */

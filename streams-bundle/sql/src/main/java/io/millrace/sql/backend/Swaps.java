@@ -9,7 +9,6 @@ import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.metastore.CatalogTopic;
 import io.millrace.sql.metastore.Replacement;
-import io.millrace.sql.operator.Problems;
 import io.millrace.sql.plan.Exprs;
 import io.millrace.sql.type.Secrets;
 import io.millrace.sql.type.SqlException;
@@ -78,15 +77,17 @@ final class Swaps {
         if (state.equals("FAILED")) {
             abandon(view, "its job failed: " + status.path("detail").asText());
         } else if (state.equals("RUNNING") && hasCaughtUp(job)) {
-            Problems problems = Listings.problems(resources.topics.stablyCommitted(job));
-            if (problems.badRows() > ObjectStatus.rows(resources, view).badRows()) {
-                abandon(
-                        view,
-                        "it would lack " + problems.badRows() + " bad rows; the last error was "
-                                + problems.lastError());
-            } else {
-                resources.rebuilds.store(catalog, switched);
-            }
+            // Without stable offsets, the next round tries again.
+            resources.topics.stablyCommitted(job).map(Listings::problems).ifPresent(problems -> {
+                if (problems.badRows() > ObjectStatus.rows(resources, view).badRows()) {
+                    abandon(
+                            view,
+                            "it would lack " + problems.badRows() + " bad rows; the last error was "
+                                    + problems.lastError());
+                } else {
+                    resources.rebuilds.store(catalog, switched);
+                }
+            });
         }
     }
 

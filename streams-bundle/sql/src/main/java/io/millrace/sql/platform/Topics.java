@@ -231,8 +231,8 @@ public record Topics(Node node) {
         return Node.await(node.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
     }
 
-    /** As {@link #committed}, but waits for the markers of transactions. */
-    public Map<TopicPartition, OffsetAndMetadata> stablyCommitted(String group) {
+    /** As {@link #committed}, but waits for the markers of transactions. Empty if one is still missing at the timeout. */
+    public Optional<Map<TopicPartition, OffsetAndMetadata>> stablyCommitted(String group) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(committed(group));
         Set<TopicPartition> unstable = new HashSet<>(offsets.keySet());
         // The admin client does not wait, but leaves out the partitions that are in a transaction.
@@ -244,7 +244,7 @@ public record Topics(Node node) {
             unstable.removeAll(stable.keySet());
             return unstable.isEmpty();
         });
-        return offsets;
+        return unstable.isEmpty() ? Optional.of(offsets) : Optional.empty();
     }
 
     /** Returns the first offset with at least this timestamp; empty if there is none. */
