@@ -162,12 +162,13 @@ class SqlPipelineIT {
 
     /** The node's status has the same words, and neither quotes a row or a password. */
     private void awaitProblem(String name, boolean stuck, String cause, String fix) throws Exception {
+        // A health check that overlaps a statement can have the new cause with a generic fix, until the next one.
         JsonNode found = await(
                 name,
                 object -> object.at("/problem/cause").asText().contains(cause)
+                        && object.at("/problem/fix").asText().contains(fix)
                         && object.path("first_stuck").asBoolean() == stuck);
         JsonNode problem = found.get("problem");
-        assertThat(problem.get("fix").asText()).contains(fix);
         assertThat(found.toString()).doesNotContain(PRIVATE_VALUE, SqlShop.PASSWORD);
         assertThat(node.get("/status").findValuesAsText("detail"))
                 .contains(problem.get("cause").asText() + "; "
