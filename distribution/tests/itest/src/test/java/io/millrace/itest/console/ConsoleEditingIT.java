@@ -172,6 +172,8 @@ class ConsoleEditingIT {
             browser.typeSql(mistyped);
             browser.click("Run");
             browser.awaitTexts(".past:first-of-type code", mistyped);
+            // A late error would move the cursor, and cancel the selection that the next statement replaces.
+            browser.await("![...document.querySelectorAll('header button')].some(one => one.innerText === 'Stop')");
         }
         inspect("sql-history");
         assertThat(browser.value("JSON.stringify([{...localStorage}, {...sessionStorage}, location.href])")
