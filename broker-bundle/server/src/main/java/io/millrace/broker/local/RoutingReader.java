@@ -185,6 +185,13 @@ final class RoutingReader implements LogReader {
                         .setPartitionIndex(partition.partition())
                         .setTimestamp(timestamp)));
         return withLeader(leader -> {
+            // This node may have opened the log since the caller looked, as it does just after creating the topic.
+            Optional<LogReader> local = localReader();
+            if (local.isPresent()) {
+                return timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
+                        ? local.get().startOffset()
+                        : local.get().endOffset(isolation);
+            }
             ListOffsetsResponse response = (ListOffsetsResponse) brokers.send(
                     leader,
                     ListOffsetsRequest.Builder.forConsumer(true, level(isolation))
