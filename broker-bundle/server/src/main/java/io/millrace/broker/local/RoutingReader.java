@@ -61,18 +61,13 @@ final class RoutingReader implements LogReader {
         this.partition = partition;
     }
 
-    private Optional<LogReader> localReader() {
-        Optional<PartitionLog> log = metadata.log(partition);
-        return log.map(PartitionReader::new);
-    }
-
     @Override
     public long startOffset() {
         for (long start = System.nanoTime(); ; pause()) {
             try {
-                return localReader()
-                        .map(LogReader::startOffset)
-                        .orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
+                return fromLeader(
+                        LogReader::startOffset,
+                        leader -> offset(leader, ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
             } catch (RemoteReadException | LeaderNotAvailableException _) {
                 if (System.nanoTime() - start > MANIFEST_TIMEOUT.toNanos()) {
                     throw new UnknownStartOffsetException(
@@ -84,20 +79,20 @@ final class RoutingReader implements LogReader {
 
     @Override
     public long endOffset(Isolation isolation) {
-        return localReader()
-                .map(reader -> reader.endOffset(isolation))
-                .orElseGet(() -> offset(ListOffsetsRequest.LATEST_TIMESTAMP, isolation));
+        return fromLeader(
+                local -> local.endOffset(isolation),
+                leader -> offset(leader, ListOffsetsRequest.LATEST_TIMESTAMP, isolation));
     }
 
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
-        Optional<LogReader> local = localReader();
-        if (local.isPresent()) {
-            return local.get().read(offset, maxBytes, isolation);
-        }
-        LogSlice slice = slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
-        boolean isBeingLoaded = slice.nextOffset() == offset && offset < slice.endOffset();
-        return isBeingLoaded ? slice(offset, fetch(offset, maxBytes, isolation, MAX_WAIT_MS), isolation) : slice;
+        return fromLeader(local -> local.read(offset, maxBytes, isolation), leader -> {
+            LogSlice slice = slice(offset, fetch(leader, offset, maxBytes, isolation, 0), isolation);
+            boolean isBeingLoaded = slice.nextOffset() == offset && offset < slice.endOffset();
+            return isBeingLoaded
+                    ? slice(offset, fetch(leader, offset, maxBytes, isolation, MAX_WAIT_MS), isolation)
+                    : slice;
+        });
     }
 
     @Override
@@ -106,11 +101,10 @@ final class RoutingReader implements LogReader {
         while (true) {
             long remainingMs = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             int waitMs = (int) Math.max(0, Math.min(remainingMs, MAX_WAIT_MS));
-            Optional<LogReader> local = localReader();
             // Wait in short steps, because leadership may move.
-            boolean isAvailable = local.isPresent()
-                    ? local.get().awaitBeyond(offset, isolation, Duration.ofMillis(waitMs))
-                    : end(fetch(offset, 1, isolation, waitMs), isolation) > offset;
+            boolean isAvailable = fromLeader(
+                    local -> local.awaitBeyond(offset, isolation, Duration.ofMillis(waitMs)),
+                    leader -> end(fetch(leader, offset, 1, isolation, waitMs), isolation) > offset);
             if (isAvailable || remainingMs <= 0) {
                 return isAvailable;
             }
@@ -146,7 +140,8 @@ final class RoutingReader implements LogReader {
         return new LogSlice(batches, next, end(data, isolation), aborted);
     }
 
-    private PartitionData fetch(long offset, int maxBytes, Isolation isolation, int waitMillis) {
+    private PartitionData fetch(int leader, long offset, int maxBytes, Isolation isolation, int waitMillis)
+            throws IOException {
         FetchRequestData request = new FetchRequestData()
                 .setReplicaId(-1)
                 .setMaxWaitMs(waitMillis)
@@ -159,53 +154,41 @@ final class RoutingReader implements LogReader {
                                 .setPartition(partition.partition())
                                 .setFetchOffset(offset)
                                 .setPartitionMaxBytes(maxBytes)))));
-        return withLeader(leader -> {
-            FetchResponse response = (FetchResponse) brokers.send(leader, new FetchRequest(request, FETCH_VERSION));
-            if (response.error() != Errors.NONE) {
-                throw new IOException(response.error().message());
-            }
-            PartitionData data =
-                    response.data().responses().getFirst().partitions().getFirst();
-            if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
-                throw new OffsetOutOfRangeException(partition + " has log start offset " + data.logStartOffset()
-                        + "; out of range: offset " + offset);
-            }
-            // Only an error of the remote store comes with a high watermark. The caller reads again.
-            if (data.errorCode() != Errors.KAFKA_STORAGE_ERROR.code() || data.highWatermark() < 0) {
-                check(Errors.forCode(data.errorCode()));
-            }
-            return data;
-        });
+        FetchResponse response = (FetchResponse) brokers.send(leader, new FetchRequest(request, FETCH_VERSION));
+        if (response.error() != Errors.NONE) {
+            throw new IOException(response.error().message());
+        }
+        PartitionData data = response.data().responses().getFirst().partitions().getFirst();
+        if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
+            throw new OffsetOutOfRangeException(
+                    partition + " has log start offset " + data.logStartOffset() + "; out of range: offset " + offset);
+        }
+        // Only an error of the remote store comes with a high watermark. The caller reads again.
+        if (data.errorCode() != Errors.KAFKA_STORAGE_ERROR.code() || data.highWatermark() < 0) {
+            check(Errors.forCode(data.errorCode()));
+        }
+        return data;
     }
 
-    private long offset(long timestamp, Isolation isolation) {
+    private long offset(int leader, long timestamp, Isolation isolation) throws IOException {
         ListOffsetsTopic topic = new ListOffsetsTopic()
                 .setName(partition.topic())
                 .setPartitions(List.of(new ListOffsetsPartition()
                         .setPartitionIndex(partition.partition())
                         .setTimestamp(timestamp)));
-        return withLeader(leader -> {
-            // This node may have opened the log since the caller looked, as it does just after creating the topic.
-            Optional<LogReader> local = localReader();
-            if (local.isPresent()) {
-                return timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-                        ? local.get().startOffset()
-                        : local.get().endOffset(isolation);
-            }
-            ListOffsetsResponse response = (ListOffsetsResponse) brokers.send(
-                    leader,
-                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation))
-                            .setTargetTimes(List.of(topic))
-                            .build(LIST_VERSION));
-            ListOffsetsPartitionResponse found =
-                    response.topics().getFirst().partitions().getFirst();
-            if (found.errorCode() == Errors.LEADER_NOT_AVAILABLE.code()
-                    && timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
-                throw new LeaderNotAvailableException("the leader has not loaded the manifest");
-            }
-            check(Errors.forCode(found.errorCode()));
-            return found.offset();
-        });
+        ListOffsetsResponse response = (ListOffsetsResponse) brokers.send(
+                leader,
+                ListOffsetsRequest.Builder.forConsumer(true, level(isolation))
+                        .setTargetTimes(List.of(topic))
+                        .build(LIST_VERSION));
+        ListOffsetsPartitionResponse found =
+                response.topics().getFirst().partitions().getFirst();
+        if (found.errorCode() == Errors.LEADER_NOT_AVAILABLE.code()
+                && timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+            throw new LeaderNotAvailableException("the leader has not loaded the manifest");
+        }
+        check(Errors.forCode(found.errorCode()));
+        return found.offset();
     }
 
     private static void check(Errors error) throws IOException {
@@ -218,21 +201,33 @@ final class RoutingReader implements LogReader {
         return isolation == Isolation.READ_COMMITTED ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     }
 
+    /** A call to the partition's log on this node. */
+    private interface LocalCall<A, E extends Exception> {
+        A apply(LogReader local) throws E;
+    }
+
     /** A request to a partition's leader. */
     private interface LeaderCall<A> {
         A send(int leader) throws IOException;
     }
 
-    /** Sends the request to the current leader, and retries until it succeeds or times out. */
-    private <A> A withLeader(LeaderCall<A> call) {
+    /**
+     * Calls the current leader, and retries until that succeeds or times out. Every attempt looks for the local log
+     * first, because the metadata names this node as the leader before the node has opened the log.
+     */
+    private <A, E extends Exception> A fromLeader(LocalCall<A, E> local, LeaderCall<A> remote) throws E {
         long start = System.nanoTime();
         while (true) {
+            Optional<PartitionLog> log = metadata.log(partition);
+            if (log.isPresent()) {
+                return local.apply(new PartitionReader(log.get()));
+            }
             IOException failure = new IOException("the partition has no leader");
             int leader = metadata.leaderNode(partition)
                     .orElseThrow(() -> new UncheckedIOException(new IOException("unknown partition " + partition)));
             if (leader != PartitionState.NO_LEADER) {
                 try {
-                    return call.send(leader);
+                    return remote.send(leader);
                 } catch (IOException e) {
                     failure = e;
                 }
