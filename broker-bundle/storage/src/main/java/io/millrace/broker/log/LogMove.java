@@ -127,7 +127,7 @@ final class LogMove {
                 long most = bytesPerSecond.getAsLong();
                 long chunk = source.transferTo(at, Math.min(until - at, Math.min(CHUNK, most)), sink);
                 if (chunk <= 0) {
-                    if (log.files().segments().holding(segment.baseOffset()) != segment) {
+                    if (!isInLog(segment)) {
                         // Cleaned meanwhile: the one in its place is copied.
                         return false;
                     }
@@ -141,7 +141,21 @@ final class LogMove {
             }
             return true;
         } catch (NoSuchFileException removed) {
+            if (from < until && isInLog(segment)) {
+                checkWanted();
+                throw removed;
+            }
             return false;
+        }
+    }
+
+    /** Compaction and truncation change a segment's file before the list of segments, so this waits for them. */
+    private boolean isInLog(Segment segment) {
+        log.files().renaming().lock();
+        try {
+            return log.files().segments().holding(segment.baseOffset()) == segment;
+        } finally {
+            log.files().renaming().unlock();
         }
     }
 

@@ -7,12 +7,14 @@ import io.millrace.broker.log.PartitionLog.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,49 @@ class MaintenanceFailuresTest {
             store.move(LogFixture.PARTITION, target);
             await(() -> log.folder().startsWith(target));
             assertThat(store.troubles()).isEmpty();
+        }
+    }
+
+    @Test
+    void aMoveDoesNotFailWhileCompactionReplacesASegment() throws IOException {
+        Path target = directory.resolve("two");
+        try (LogStore store = open(directory.resolve("one"), target)) {
+            SegmentedLog log = fiveSegments(store, "-1");
+            Segment first = log.files().segments().first();
+            ReentrantLock renaming = log.files().renaming();
+            renaming.lock();
+            try {
+                for (String suffix : List.of(".index", ".timeindex", ".log")) {
+                    Files.move(
+                            Files.createFile(directory.resolve("cleaned")),
+                            log.folder().resolve(PartitionFolder.name(0) + suffix),
+                            StandardCopyOption.ATOMIC_MOVE);
+                }
+                store.move(LogFixture.PARTITION, target);
+                await(() -> renaming.hasQueuedThreads() || !store.troubles().isEmpty());
+                log.files().replace(List.of(first), 0, first.endOffset());
+            } finally {
+                renaming.unlock();
+            }
+
+            await(() -> log.folder().startsWith(target) || !store.troubles().isEmpty());
+            assertThat(store.troubles()).isEmpty();
+            assertThat(Batches.values(log)).hasSize(8);
+        }
+    }
+
+    @Test
+    void aMoveFailsIfASegmentsFileIsMissing() throws IOException {
+        Path target = directory.resolve("two");
+        try (LogStore store = open(directory.resolve("one"), target)) {
+            SegmentedLog log = fiveSegments(store, "-1");
+            Path missing = log.folder().resolve(PartitionFolder.name(2) + ".log");
+            Files.delete(missing);
+            store.move(LogFixture.PARTITION, target);
+
+            await(() -> log.folder().startsWith(target) || !store.troubles().isEmpty());
+            assertThat(store.troubles())
+                    .anySatisfy(trouble -> assertThat(trouble.reason()).contains("the move to", missing.toString()));
         }
     }
 
