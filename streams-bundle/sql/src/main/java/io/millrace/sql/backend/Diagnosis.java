@@ -74,6 +74,16 @@ record Diagnosis(CatalogEntry entry, String database) {
         return new Problem(true, "it is paused", "run " + alter("RESUME"));
     }
 
+    /** For an object that is not ready. */
+    Problem unfinished() {
+        boolean isDropping = entry.status() == CatalogEntry.Status.DROPPING;
+        return new Problem(
+                true,
+                "its " + (isDropping ? "DROP" : "CREATE") + " has not finished",
+                "unless that statement is still running, run DROP " + subject() + " CASCADE"
+                        + (isDropping ? "" : ", and create it again"));
+    }
+
     /** For a statement that Millrace runs to check the database. Such an error quotes no row. */
     Problem ofCheck(String error) {
         return ofDatabase(error)
@@ -119,7 +129,9 @@ record Diagnosis(CatalogEntry entry, String database) {
                         .map(loss -> new Problem(
                                 true,
                                 "changes in " + database + " were lost: " + loss,
-                                "run " + alter("REFRESH TABLE " + firstTable())
+                                "run "
+                                        + alter("REFRESH TABLE "
+                                                + quoted(entry.members().getFirst()))
                                         + ", which then reads all of its tables again")))
                 .or(() -> ofDatabase(error).map(problem -> new Problem(true, problem.cause(), problem.fix())))
                 .orElseGet(() -> new Problem(
@@ -186,6 +198,24 @@ record Diagnosis(CatalogEntry entry, String database) {
                 true,
                 "topic " + topic + " does not exist",
                 entry.kind() == ObjectKind.SOURCE ? "create the topic" : recreate());
+    }
+
+    /** For a topic that the object owns. DROP leaves a later topic of that name alone, but ALTER SOURCE deletes it. */
+    Problem deletedTopic(String topic) {
+        String cause = "topic " + topic + " was deleted with its rows";
+        if (entry.isDatabaseSource() && SourceTables.members(entry).size() > 1) {
+            String table = quoted(SourceTables.members(entry).get(topic));
+            return new Problem(
+                    true,
+                    cause,
+                    "run " + alter("DROP TABLE " + table + " CASCADE") + " and " + alter("ADD TABLE " + table)
+                            + ", and create the table's readers again");
+        }
+        return new Problem(
+                true,
+                cause,
+                "run DROP " + subject()
+                        + " CASCADE, delete the topic if it exists again, and create the object and its readers again");
     }
 
     private Problem waiting(String detail) {
@@ -263,8 +293,7 @@ record Diagnosis(CatalogEntry entry, String database) {
         return "run DROP " + subject() + " CASCADE, and create it and its readers again";
     }
 
-    private String firstTable() {
-        return Identifiers.printable(
-                Identifiers.quote(entry.members().getFirst().relation().name().name()));
+    private static String quoted(CatalogEntry.Member table) {
+        return Identifiers.printable(Identifiers.quote(table.relation().name().name()));
     }
 }

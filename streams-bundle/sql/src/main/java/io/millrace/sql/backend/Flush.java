@@ -117,6 +117,7 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
         Map<String, Long> roots = new HashMap<>();
         for (CatalogEntry entry : all) {
             unlessDropped(entry, () -> {
+                requireTopics(entry, all);
                 if (entry.isDatabaseSource()) {
                     roots.putAll(source(entry));
                 } else if (entry.kind() == ObjectKind.TABLE && NodeEpochs.hasTransactionalReader(catalog, entry)) {
@@ -140,6 +141,16 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
         all.stream()
                 .filter(entry -> entry.dataflow() != null)
                 .forEach(entry -> unlessDropped(entry, () -> flushView(current(entry), roots, wanted.contains(entry))));
+    }
+
+    /** Waits before it fails, because this node's metadata may lag. A table that no view reads holds nothing up. */
+    private void requireTopics(CatalogEntry entry, List<CatalogEntry> all) {
+        await(
+                entry,
+                () -> resources.deletedTopics.problem(entry).isEmpty()
+                        || (!entry.hasWorker()
+                                && all.stream().noneMatch(reader -> reader.hasWorker() && reader.dependsOn(entry))),
+                Optional::empty);
     }
 
     private CatalogEntry current(CatalogEntry entry) {
@@ -343,7 +354,11 @@ record Flush(Resources resources, Permissions permissions, Execution execution) 
             execution.cancellation().check();
             Node.pause(pause);
             if (System.nanoTime() - checkedAt > CHECK_NANOS) {
-                Optional<String> reason = failure.get();
+                Optional<String> reason = resources
+                        .deletedTopics
+                        .problem(entry)
+                        .map(Diagnosis::text)
+                        .or(failure);
                 failedChecks = reason.isPresent() ? failedChecks + 1 : 0;
                 if (reason.isPresent() && failedChecks == FAILED_CHECKS) {
                     throw stuck(entry, reason.get());

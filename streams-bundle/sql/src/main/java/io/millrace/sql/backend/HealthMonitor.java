@@ -40,6 +40,9 @@ final class HealthMonitor implements AutoCloseable {
     /** The round of a small catalog is slow only if it waits, and then its findings are needed soon. */
     private static final Duration MAX_PAUSE_PER_OBJECT = Duration.ofMillis(200);
 
+    /** A CREATE or DROP that takes longer was probably interrupted. */
+    private static final Duration SLOW_STATEMENT = Duration.ofSeconds(30);
+
     private static final Meter HEALTHY =
             Meter.gauge("millrace_sql_healthy", "0 while the object is stopped or incomplete.");
     private static final Meter LAG =
@@ -56,6 +59,7 @@ final class HealthMonitor implements AutoCloseable {
 
     private final Map<String, Sample> samples = new ConcurrentHashMap<>();
     private final StateHistory history = new StateHistory(INTERVAL);
+    private final StateHistory statements = new StateHistory(SLOW_STATEMENT);
 
     private volatile String failure;
     private volatile boolean closed;
@@ -103,6 +107,7 @@ final class HealthMonitor implements AutoCloseable {
                     ObjectStatus status = status(catalog, entry, _ -> true);
                     log(statuses.put(entry.id(), status), status);
                     history.observe(entry.id(), status.state(), System.nanoTime());
+                    statements.observe(entry.id(), entry.status().name(), System.nanoTime());
                     samples.put(entry.id(), new Sample(status, progress(status), Instant.now()));
                 }
             }
@@ -213,10 +218,16 @@ final class HealthMonitor implements AutoCloseable {
         return history.persists(entry.id(), state, System.nanoTime());
     }
 
+    /** Whether the statement that creates or drops the object should have ended by now. */
+    boolean isOverdue(CatalogEntry entry) {
+        return statements.persists(entry.id(), entry.status().name(), System.nanoTime());
+    }
+
     void forgetAllExcept(Catalog catalog) {
         statuses.keySet().retainAll(Exprs.map(catalog.all(), CatalogEntry::id));
         samples.keySet().retainAll(statuses.keySet());
         history.forgetAllExcept(statuses.keySet());
+        statements.forgetAllExcept(statuses.keySet());
         resources.databases.forgetAllExcept(catalog);
     }
 
@@ -227,8 +238,9 @@ final class HealthMonitor implements AutoCloseable {
             return last != null && last.reason().isPresent()
                     ? ObjectStatus.read(resources, entry).finding()
                     : resources
-                            .databases
+                            .deletedTopics
                             .problem(entry)
+                            .or(() -> resources.databases.problem(entry))
                             .or(() ->
                                     resources.databases.diagnosis(entry).ofBadRows(ObjectStatus.rows(resources, entry)))
                             .map(Diagnosis::text);

@@ -136,6 +136,8 @@ final class LogBackend implements Backend {
             readable.removeIf(name -> catalog.member(name)
                     .filter(member -> permissions.allows(Permissions.Action.READ, Relations.resource(member)))
                     .isEmpty());
+            // Their epochs have offsets that a new topic of that name may never reach.
+            readable.removeIf(name -> resources.deletedTopics.affects(catalog, name));
             return new ReadSnapshot(resources, execution).choose(readable, recentSnapshots);
         }));
     }

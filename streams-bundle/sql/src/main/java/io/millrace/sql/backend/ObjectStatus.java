@@ -63,21 +63,21 @@ record ObjectStatus(
             state = "REPLACING";
         }
         String jobError = job.path("detail").asText();
+        Optional<Problem> problem = resources.deletedTopics.problem(entry);
+        if (problem.isPresent()) {
+            state = "FAILED";
+        } else if (ready) {
+            problem = problem(
+                    resources,
+                    entry,
+                    diagnosis.ofJob(jobState, jobError),
+                    diagnosis.ofConnector(connector, resources.health.persists(entry, state)));
+        } else {
+            state = entry.status().name();
+            problem = Optional.of(diagnosis.unfinished()).filter(_ -> resources.health.isOverdue(entry));
+        }
         return new ObjectStatus(
-                entry,
-                ready ? state : entry.status().name(),
-                lag,
-                rows,
-                jobError,
-                Secrets.mask(connector.detail()),
-                ready
-                        ? problem(
-                                resources,
-                                entry,
-                                diagnosis.ofJob(jobState, jobError),
-                                diagnosis.ofConnector(connector, resources.health.persists(entry, state)))
-                        : Optional.empty(),
-                Optional.empty());
+                entry, state, lag, rows, jobError, Secrets.mask(connector.detail()), problem, Optional.empty());
     }
 
     /** Of several problems, the first that stops the object counts. A check of its database explains why a part fails. */

@@ -49,6 +49,7 @@ final class Resources implements Host, AutoCloseable {
     final CatalogTopic catalog;
     final EpochLog log;
     final SourceTables tables = new SourceTables(this);
+    final DeletedTopics deletedTopics = new DeletedTopics(this);
     final Rebuilds rebuilds = new Rebuilds(this);
     final DatabaseWatch databases;
     final Indexes indexes;

@@ -13,7 +13,16 @@ import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -137,6 +146,89 @@ class SqlPipelineIT {
 
     @Test
     @Order(3)
+    void aDeletedTopicIsReportedAlsoAfterItWasCreatedAgain() throws Exception {
+        sql.run("CREATE TABLE notes (id int PRIMARY KEY)");
+        sql.run("INSERT INTO notes VALUES (1), (2)");
+        sql.run("CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM notes");
+        String view = sql.run("SHOW CREATE MATERIALIZED VIEW revenue").getFirst();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            replaceTopic(admin, "counted");
+            awaitDeletedTopic("counted", "counted", "counted", "run DROP MATERIALIZED VIEW counted CASCADE");
+            sql.run("DROP MATERIALIZED VIEW counted CASCADE");
+            admin.deleteTopics(List.of("counted")).all().get();
+            sql.run("CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM notes");
+            assertThat(sql.run("TABLE counted")).containsExactly("2");
+
+            replaceTopic(admin, "notes");
+            awaitDeletedTopic("notes", "notes", "notes", "run DROP TABLE notes CASCADE");
+            sql.run("DROP TABLE notes CASCADE");
+            admin.deleteTopics(List.of("notes")).all().get();
+
+            replaceTopic(admin, "shop.public.orders");
+        }
+        shop.source.run("UPDATE orders SET amount = '1.00' WHERE id = 1");
+        String drop = "ALTER SOURCE shop DROP TABLE orders CASCADE";
+        String add = "ALTER SOURCE shop ADD TABLE orders";
+        awaitDeletedTopic("shop", "shop.public.orders", "shop.orders", "run " + drop + " and " + add);
+        sql.run(drop);
+        sql.run(add);
+        sql.run(view);
+        shop.reports.run("DROP TABLE revenue");
+        sql.run("CREATE SINK report FROM revenue INTO '" + shop.url("reports") + "'");
+        awaitFresh("report");
+        assertThat(sql.run("SELECT id, amount FROM shop.orders"))
+                .isEqualTo(shop.source.run("SELECT id, amount FROM orders"));
+    }
+
+    private static void replaceTopic(Admin admin, String topic) throws Exception {
+        admin.deleteTopics(List.of(topic)).all().get();
+        try {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+        } catch (ExecutionException e) {
+            // The topic's writer was faster.
+            assertThat(e).hasCauseInstanceOf(TopicExistsException.class);
+        }
+    }
+
+    /** Neither a query nor FLUSH waits for the lost rows. */
+    private void awaitDeletedTopic(String owner, String topic, String relation, String fix) throws Exception {
+        String cause = "topic " + topic + " was deleted with its rows";
+        awaitProblem(owner, true, cause, fix);
+        assertThat(sql.notices("TABLE " + relation)).contains(cause);
+        assertThatThrownBy(() -> sql.run("FLUSH")).hasMessageContaining(cause);
+    }
+
+    @Test
+    @Order(4)
+    void aStatementThatWasInterruptedIsReported() throws Exception {
+        sql.run("CREATE TABLE begun (id int)");
+        sql.run("CREATE TABLE doomed (id int)");
+        interrupt("begun", "CREATING");
+        interrupt("doomed", "DROPPING");
+
+        awaitProblem("begun", true, "its CREATE has not finished", "run DROP TABLE begun CASCADE, and create it again");
+        awaitProblem("doomed", true, "its DROP has not finished", "run DROP TABLE doomed CASCADE");
+        sql.run("DROP TABLE begun, doomed CASCADE");
+        assertThat(sql.run("SHOW TOPICS")).doesNotContain("begun|1", "doomed|1");
+        assertThat(node.get("/status").toString()).doesNotContain("has not finished");
+    }
+
+    /** Stores the catalog entry that a kill during the statement leaves. */
+    private void interrupt(String table, String status) throws Exception {
+        List<String> stored = sql.rows("SELECT _key, _value FROM _sql_catalog ORDER BY _offset").stream()
+                .filter(row -> row.getFirst().contains(table))
+                .toList()
+                .getLast();
+        try (Producer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", node.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(
+                            "_sql_catalog", stored.getFirst(), stored.getLast().replace("READY", status)))
+                    .get();
+        }
+    }
+
+    @Test
+    @Order(5)
     void aSourceIsNotFreshWhileItsDatabaseIsDownOrItsSlotIsLost() throws Exception {
         shop.stopServer();
         String refused = "cannot connect to PostgreSQL at 127.0.0.1:" + shop.port() + "/%s: connection refused";
