@@ -4,6 +4,7 @@ import io.millrace.api.health.PipelineObject.Problem;
 import io.millrace.sql.metastore.Catalog;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.type.RelationName;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,10 +17,16 @@ record DeletedTopics(Resources resources) {
 
     Optional<Problem> problem(CatalogEntry entry) {
         // The entry may be older than a DROP, which changes the catalog before it deletes a topic.
-        return deleted(entry)
-                .flatMap(_ -> resources.catalog.read().current(entry))
-                .flatMap(this::deleted)
-                .map(topic -> new Diagnosis(entry, "").deletedTopic(topic));
+        if (deleted(entry).isEmpty()) {
+            return Optional.empty();
+        }
+        return resources
+                .catalog
+                .read()
+                .current(entry)
+                .flatMap(current -> Optional.of(deleted(current))
+                        .filter(topics -> !topics.isEmpty())
+                        .map(new Diagnosis(current, "")::deletedTopics));
     }
 
     /** Whether the relation's own topic was deleted. */
@@ -32,9 +39,9 @@ record DeletedTopics(Resources resources) {
                 .isPresent();
     }
 
-    private Optional<String> deleted(CatalogEntry entry) {
+    private List<String> deleted(CatalogEntry entry) {
         if (entry.status() != CatalogEntry.Status.READY) {
-            return Optional.empty();
+            return List.of();
         }
         // The other topics of a source hold no rows, or belong to a table that is being added or dropped.
         Set<String> topics = entry.isDatabaseSource()
@@ -43,7 +50,7 @@ record DeletedTopics(Resources resources) {
         return entry.topics().entrySet().stream()
                 .filter(topic -> topics.contains(topic.getKey()) && isDeleted(topic.getKey(), topic.getValue()))
                 .map(Map.Entry::getKey)
-                .findFirst();
+                .toList();
     }
 
     /** Bypasses the metadata cache of an external cluster only to confirm a difference. */

@@ -8,6 +8,7 @@ import io.millrace.sql.platform.LocalRest;
 import io.millrace.sql.type.Identifiers;
 import io.millrace.sql.type.RelationName;
 import io.millrace.sql.type.SqlState;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -200,11 +201,18 @@ record Diagnosis(CatalogEntry entry, String database) {
                 entry.kind() == ObjectKind.SOURCE ? "create the topic" : recreate());
     }
 
-    /** For a topic that the object owns. DROP leaves a later topic of that name alone, but ALTER SOURCE deletes it. */
-    Problem deletedTopic(String topic) {
-        String cause = "topic " + topic + " was deleted with its rows";
-        if (entry.isDatabaseSource() && SourceTables.members(entry).size() > 1) {
-            String table = quoted(SourceTables.members(entry).get(topic));
+    /**
+     * For topics that the object owns. DROP leaves a later topic of such a name alone. ALTER SOURCE deletes it, but waits
+     * for the connector, which needs all other topics.
+     */
+    Problem deletedTopics(List<String> topics) {
+        String cause = topics.size() == 1
+                ? "topic " + topics.getFirst() + " was deleted with its rows"
+                : "topics " + String.join(", ", topics) + " were deleted with their rows";
+        if (topics.size() == 1
+                && entry.isDatabaseSource()
+                && SourceTables.members(entry).size() > 1) {
+            String table = quoted(SourceTables.members(entry).get(topics.getFirst()));
             return new Problem(
                     true,
                     cause,
@@ -214,8 +222,8 @@ record Diagnosis(CatalogEntry entry, String database) {
         return new Problem(
                 true,
                 cause,
-                "run DROP " + subject()
-                        + " CASCADE, delete the topic if it exists again, and create the object and its readers again");
+                "run DROP " + subject() + " CASCADE, delete any of its topics that exists again,"
+                        + " and create it and its readers again");
     }
 
     private Problem waiting(String detail) {
