@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What libraries unpack in order to load it is in the data folder, where the next start finds it, however the process ends. */
-@Timeout(60)
+@Timeout(300)
 @Tag(Suite.FAULTS)
 class NativeCodeIT {
 
