@@ -2,6 +2,7 @@ package io.millrace.itest.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -210,7 +211,11 @@ class SqlPipelineIT {
         awaitProblem("doomed", true, "its DROP has not finished", "run DROP TABLE doomed CASCADE");
         sql.run("DROP TABLE begun, doomed CASCADE");
         assertThat(sql.run("SHOW TOPICS")).doesNotContain("begun|1", "doomed|1");
-        assertThat(node.get("/status").toString()).doesNotContain("has not finished");
+        // A health check that overlaps the DROP puts its findings back until it ends.
+        node.await(
+                "the findings to end",
+                SqlConnection.LIMIT,
+                () -> !assertDoesNotThrow(() -> node.get("/status")).toString().contains("has not finished"));
     }
 
     /** Stores the catalog entry that a kill during the statement leaves. */

@@ -7,6 +7,7 @@ import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Suite;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,7 @@ class SqlStoredViewsIT {
     @Test
     void everyOperatorContinuesWithItsState(@TempDir Path directory) throws Exception {
         Path data = unpack("sql-88073247.tar.gz", directory);
+        extendIdleTimeout(data.resolve("streams/jobs/sql-rated-50d981d7.json"));
         int port = Millrace.freePort();
         try (EmbeddedPostgres server = EmbeddedPostgres.start(directory.resolve("postgres"));
                 SqlConnection postgres = SqlConnection.to(server, "postgres");
@@ -63,6 +65,17 @@ class SqlStoredViewsIT {
             assertThat(sql.run(large)).containsExactly("1", "4");
             assertThat(sql.run("EXPLAIN " + large)).anyMatch(line -> line.contains("by_cents"));
         }
+    }
+
+    /**
+     * The archive's temporal join has the default timeout. After ten idle seconds its watermark would move to that of
+     * the input that is ahead, and release rows that PostgreSQL's equivalent holds back.
+     */
+    private static void extendIdleTimeout(Path job) throws IOException {
+        String stored = Files.readString(job);
+        String timeout = "\"idle.timeout.ms\" : \"%d\"";
+        assertThat(stored).contains(timeout.formatted(10_000));
+        Files.writeString(job, stored.replace(timeout.formatted(10_000), timeout.formatted(86_400_000)));
     }
 
     private static Path unpack(String archive, Path directory) throws Exception {
