@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -27,14 +28,16 @@ public final class Millrace implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final Process process;
+    private final ProcessBuilder builder;
+    private volatile Process process;
     private final Path output;
     private final String host;
     private final int kafkaPort;
     private final int httpPort;
 
-    private Millrace(Process process, Path output, String host, int kafkaPort, int httpPort) {
-        this.process = process;
+    private Millrace(ProcessBuilder builder, Path output, String host, int kafkaPort, int httpPort) throws IOException {
+        this.builder = builder;
+        this.process = builder.start();
         this.output = output;
         this.host = host;
         this.kafkaPort = kafkaPort;
@@ -144,7 +147,7 @@ public final class Millrace implements AutoCloseable {
             ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
             builder.environment().remove("JAVA_HOME");
             builder.environment().putAll(environment);
-            return new Millrace(builder.start(), output, host, kafka, http);
+            return new Millrace(builder, output, host, kafka, http);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -211,7 +214,19 @@ public final class Millrace implements AutoCloseable {
 
     /** Three nodes that recover at once on a busy machine take more than a minute. */
     public void awaitReady() {
-        await("the platform to be ready", Duration.ofSeconds(180), () -> answers("/status") && answers("/connectors"));
+        await("the platform to be ready", Duration.ofSeconds(180), () -> answers("/status") && answers("/connectors"), this::restartIfPeerPortIsTaken);
+    }
+
+    private boolean restartIfPeerPortIsTaken() {
+        Optional<List<String>> fixed = PeerPortConflict.fix(builder.command(), output());
+        try {
+            if (fixed.isPresent()) {
+                process = builder.command(fixed.get()).start();
+            }
+            return fixed.isPresent();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public boolean answers(String path) {
@@ -300,9 +315,14 @@ public final class Millrace implements AutoCloseable {
     }
 
     public void await(String what, Duration limit, BooleanSupplier condition) {
+        await(what, limit, condition, () -> false);
+    }
+
+    /** @param restarted called if the process has ended; returns whether it has started another */
+    private void await(String what, Duration limit, BooleanSupplier condition, BooleanSupplier restarted) {
         long end = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {
-            if (!process.isAlive()) {
+            if (!process.isAlive() && !restarted.getAsBoolean()) {
                 throw new AssertionError("ended with " + process.exitValue() + " while waiting for " + what + ":\n" + output());
             }
             if (System.nanoTime() > end) {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import javax.net.ssl.SSLContext;
@@ -121,6 +122,10 @@ public final class SecuredNode implements AutoCloseable {
                 "127.0.0.1:" + httpPort));
         command.addAll(List.of(options));
         Result started = Result.of(TIMEOUT, command, environment);
+        Optional<List<String>> fixed = PeerPortConflict.fix(command, started.output());
+        if (fixed.isPresent()) {
+            started = Result.of(TIMEOUT, fixed.get(), environment);
+        }
         assertThat(started.exitCode()).as(started.output()).isZero();
         try (InputStream settings = Files.newInputStream(file("etc/tls/admin.properties"))) {
             administrator.load(settings);
