@@ -3,7 +3,9 @@ package io.millrace.streams.checkpoint;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -28,6 +30,16 @@ public record Checkpoint(Optional<Shape> shape, Map<String, String> changelogs, 
     /** Whether nothing was committed yet. */
     public boolean isNone() {
         return shape.isEmpty();
+    }
+
+    /** Returns the topics that were deleted and recreated after the job had read from them. */
+    public SortedSet<String> recreatedInputs(Topics topics) {
+        return positions.entrySet().stream()
+                .filter(position -> position.getValue().offset() > 0)
+                .filter(position -> !topics.hasId(position.getKey().topic(), position.getValue().topicId()))
+                .map(position -> position.getKey().topic())
+                .filter(topic -> topics.partitions(topic) > 0)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**

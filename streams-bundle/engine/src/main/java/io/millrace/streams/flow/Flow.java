@@ -57,6 +57,12 @@ public interface Flow {
     }
 
     /**
+     * Called before the job resumes, for each topic that was deleted and recreated after the job had read from it. Unless
+     * this throws, the job keeps its state and reads the new topic from the beginning.
+     */
+    default void onInputRecreated(String topic) {}
+
+    /**
      * Returns whether the job counts as healthy only after its first record, or after some time without records. This
      * catches code that fails only when it processes a record.
      */

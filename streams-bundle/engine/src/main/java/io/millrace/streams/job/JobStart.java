@@ -60,6 +60,7 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
         own.add(new InternalTopic(topics.checkpoint(), logs.partitions(topics.checkpoint()).orElse(1), InternalTopic.Use.CHECKPOINT));
         create(admin, own);
         Topics seen = topics.now();
+        checkpoint.recreatedInputs(seen).forEach(flow::onInputRecreated);
         // Others commit to the group meanwhile. As long as there is no checkpoint, all has to be looked at: it may be the state of another engine.
         boolean isFirst = checkpoint.isNone();
         Map<TopicPartition, OffsetAndMetadata> committed = admin.positions(job, isFirst || share.isAll() ? null : partitions(layout, seen));

@@ -79,6 +79,20 @@ class CheckpointTest {
     }
 
     @Test
+    void anInputCountsAsRecreatedIfRecordsOfAnEarlierTopicOfItsNameWereRead() {
+        Checkpoint checkpoint = new Checkpoint(Checkpoint.NONE.shape(), Map.of(), Map.of(
+                new TopicPartition("same", 0), new Position("old", 5),
+                new TopicPartition("unread", 0), new Position("old", 0),
+                new TopicPartition("deleted", 0), new Position("old", 5),
+                new TopicPartition("smaller", 0), new Position("old", 0),
+                new TopicPartition("smaller", 1), new Position("old", 5)));
+        Topics now = new Topics(Map.of(
+                "same", new Topics.Topic("old", 1), "unread", new Topics.Topic("new", 1), "smaller", new Topics.Topic("new", 1)));
+
+        assertThat(checkpoint.recreatedInputs(now)).containsExactly("smaller");
+    }
+
+    @Test
     void changesOfTopicsAreTold() {
         Topics before = new Topics(Map.of("in", new Topics.Topic("t1", 1)));
 

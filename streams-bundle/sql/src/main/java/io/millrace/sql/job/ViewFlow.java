@@ -128,6 +128,16 @@ public final class ViewFlow implements FlowProgram, Flow {
                 .or(() -> host.denial(job));
     }
 
+    /** The new topic lacks rows that the view has counted, or repeats them if it was restored from a backup. */
+    @Override
+    public void onInputRecreated(String topic) {
+        if (reads().contains(topic)) {
+            // Not unrecoverable: if this node's metadata lags, the next attempt succeeds.
+            throw new IllegalStateException("topic " + topic
+                    + " was deleted and recreated after its rows were read; drop the view and create it again");
+        }
+    }
+
     @Override
     public Layout layout(ToIntFunction<String> partitions) {
         for (String topic : reads()) {

@@ -181,6 +181,41 @@ class SqlPipelineIT {
                 .isEqualTo(shop.source.run("SELECT id, amount FROM orders"));
     }
 
+    @Test
+    @Order(3)
+    void aViewDoesNotCountTheRowsOfARecreatedInputAgain() throws Exception {
+        String create = "CREATE MATERIALIZED VIEW paid AS SELECT sum(cents) FROM payments";
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            admin.createTopics(List.of(new NewTopic("payments", 1, (short) 1)))
+                    .all()
+                    .get();
+            producePayments();
+            sql.run(create);
+            assertThat(sql.run("TABLE paid")).containsExactly("150");
+            replaceTopic(admin, "payments");
+        }
+        producePayments();
+
+        String cause = "topic payments was deleted and recreated";
+        awaitProblem("paid", true, cause, "drop the view and create it again");
+        assertThat(sql.notices("TABLE paid")).contains(cause);
+        assertThat(sql.run("TABLE paid")).containsExactly("150");
+        sql.run("DROP MATERIALIZED VIEW paid");
+        sql.run(create);
+        assertThat(sql.run("TABLE paid")).containsExactly("150");
+        sql.run("DROP MATERIALIZED VIEW paid");
+    }
+
+    private void producePayments() throws Exception {
+        try (Producer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", node.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            for (int cents : List.of(100, 50)) {
+                producer.send(new ProducerRecord<>("payments", "{\"cents\":" + cents + "}"))
+                        .get();
+            }
+        }
+    }
+
     private static void replaceTopic(Admin admin, String topic) throws Exception {
         admin.deleteTopics(List.of(topic)).all().get();
         try {
