@@ -163,7 +163,9 @@ final class LogCopy {
         Batch batch = size < 0 ? null : new Batch(received.slice(at, size));
         if (batch == null || !batch.isValid() || batch.nextOffset() <= offset) {
             throw new IOException("partition " + partition.topic() + "-" + partition.index() + " has a corrupt batch"
-                    + " at offset " + offset + " on node " + partition.node() + "; check 'millrace status'");
+                    + " at offset " + offset + " on node " + partition.node()
+                    + "; read it with a consumer, so that the node copies it again from an in-sync replica."
+                    + " Without one, restore the topic from an earlier backup");
         }
         received.position(at + size);
         return batch;
