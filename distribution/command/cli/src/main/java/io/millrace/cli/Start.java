@@ -50,7 +50,7 @@ final class Start implements Callable<Integer> {
     @Option(names = "--plugins", paramLabel = "DIR", description = "An additional directory of plugins to install.")
     Path plugins;
 
-    @Option(names = "--background", description = "Run in the background and return when the node is ready. Stop it with 'millrace stop'.")
+    @Option(names = "--background", description = "Run in the background and return when the node is ready or waits for other nodes. Stop it with 'millrace stop'.")
     boolean background;
 
     @Option(names = "--once", hidden = true, description = "Stop as soon as everything has started.")
