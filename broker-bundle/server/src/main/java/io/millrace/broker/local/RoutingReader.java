@@ -9,6 +9,7 @@ import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.RemoteReadException;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.request.Brokers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,8 +42,8 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  */
 final class RoutingReader implements LogReader {
 
-    /** The last versions that identify topics by name instead of ID and need nothing else. */
-    private static final short FETCH_VERSION = 12;
+    /** Identifies topics by ID, so that a node whose metadata lags does not read a recreated topic unawares. */
+    private static final short FETCH_VERSION = 13;
 
     private static final short LIST_VERSION = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -142,6 +143,8 @@ final class RoutingReader implements LogReader {
 
     private PartitionData fetch(int leader, long offset, int maxBytes, Isolation isolation, int waitMillis)
             throws IOException {
+        TopicImage topic =
+                metadata.image().topic(partition.topic()).orElseThrow(() -> new IOException("the topic was deleted"));
         FetchRequestData request = new FetchRequestData()
                 .setReplicaId(-1)
                 .setMaxWaitMs(waitMillis)
@@ -149,7 +152,8 @@ final class RoutingReader implements LogReader {
                 .setMaxBytes(Integer.MAX_VALUE)
                 .setIsolationLevel(level(isolation).id())
                 .setTopics(List.of(new FetchTopic()
-                        .setTopic(partition.topic())
+                        .setTopic(topic.name())
+                        .setTopicId(topic.id())
                         .setPartitions(List.of(new FetchPartition()
                                 .setPartition(partition.partition())
                                 .setFetchOffset(offset)

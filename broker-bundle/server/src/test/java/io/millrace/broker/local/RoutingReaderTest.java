@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,7 @@ class RoutingReaderTest {
     private LogStore store;
     private ClusterMetadata metadata;
     private LogReader reader;
+    private Uuid fetchedTopic = Uuid.ZERO_UUID;
 
     @BeforeEach
     void createATopicWithoutOpeningItsLog() {
@@ -56,6 +59,13 @@ class RoutingReaderTest {
             assertThat(firstAttempt.complete(null))
                     .as("no request follows the opening of the log")
                     .isTrue();
+            if (request instanceof FetchRequest fetch) {
+                fetchedTopic = FetchRequest.parse(fetch.serialize(), fetch.version())
+                        .data()
+                        .topics()
+                        .getFirst()
+                        .topicId();
+            }
             created.join();
             return Brokers.NONE.send(node, request);
         };
@@ -92,6 +102,13 @@ class RoutingReaderTest {
     @Test
     void aReadUsesTheOpenedLog() {
         assertThat(reader.read(0, 1024, READ_COMMITTED).nextOffset()).isZero();
+    }
+
+    /** A leader that has a recreated topic must not answer with its records. */
+    @Test
+    void aFetchNamesTheTopicById() {
+        reader.read(0, 1024, READ_COMMITTED);
+        assertThat(fetchedTopic).isEqualTo(metadata.log(ORDERS).orElseThrow().topicId());
     }
 
     @Test

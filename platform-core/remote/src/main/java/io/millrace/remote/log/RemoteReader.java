@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -31,8 +32,11 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 /** Reads a partition as a client of its leader. If the leader fails, retries until a new one is elected. */
 final class RemoteReader implements LogReader {
 
-    /** The last Fetch version that uses topic names instead of topic ids. */
-    private static final short FETCH_VERSION = 12;
+    /** Identifies topics by ID, so that stale metadata does not lead to the records of a recreated topic. */
+    private static final short FETCH_VERSION = 13;
+
+    /** The last version that identifies topics by name, for a cluster without topic IDs. */
+    private static final short FETCH_BY_NAME_VERSION = 12;
 
     private static final short MIN_FETCH_VERSION = 4;
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
@@ -113,7 +117,7 @@ final class RemoteReader implements LogReader {
         return sendToLeader((leader, topic) -> {
             FetchRequest.Builder request = new FetchRequest.Builder(
                             MIN_FETCH_VERSION,
-                            FETCH_VERSION,
+                            Uuid.ZERO_UUID.equals(topic.topicId()) ? FETCH_BY_NAME_VERSION : FETCH_VERSION,
                             FetchRequest.CONSUMER_REPLICA_ID,
                             -1,
                             waitMillis,

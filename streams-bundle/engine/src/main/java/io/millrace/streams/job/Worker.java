@@ -101,7 +101,8 @@ final class Worker {
         try {
             for (Task task : tasks) {
                 for (InputPartition input : task.inputs()) {
-                    LogReader reader = reader(input.topic(), input.partition());
+                    LogReader reader = new TopicIdReader(reader(input.topic(), input.partition()), input.topic(), ready.seen().id(input.topic()),
+                            logs::topicId);
                     TopicPartition partition = new TopicPartition(input.topic(), input.partition());
                     long position = ready.beginning().positions().get(partition);
                     committed.put(partition, new OffsetAndMetadata(position, ready.metadata().get(partition)));

@@ -151,6 +151,10 @@ final class Subscription implements Cursor {
         while (!ready()) {
             check();
             List<Long> next = LogBackend.reporting(() -> followsEpochs ? awaitEpoch() : awaitRecords());
+            if (isLater(next)) {
+                // These may be the end offsets of a recreated topic.
+                requireSameTopic();
+            }
             if (scan.followSchema(next.getFirst()) && isLater(next)) {
                 if (followsEpochs && scan.target.format().own()) {
                     // The catalog has the types of a rebuilt view before the topic has its rows.
@@ -219,14 +223,18 @@ final class Subscription implements Cursor {
         cancellation.check();
         if (System.nanoTime() - checkedAt > CHECK_NANOS) {
             checkedAt = System.nanoTime();
-            if (!resources.topics.id(topic).equals(topicId) || resources.topics.partitions(topic) != parts.size()) {
-                throw SqlState.UNDEFINED_TABLE.error("topic \"" + topic + "\" was deleted or has new partitions");
-            }
+            requireSameTopic();
             if (paused != LogBackend.reporting(this::isPaused)) {
                 paused = !paused;
                 notices.accept(scan.target.name()
                         + (paused ? " may be stale from here on; it or one of its inputs is paused" : " is resumed"));
             }
+        }
+    }
+
+    private void requireSameTopic() {
+        if (!resources.topics.id(topic).equals(topicId) || resources.topics.partitions(topic) != parts.size()) {
+            throw SqlState.UNDEFINED_TABLE.error("topic \"" + topic + "\" was deleted or has new partitions");
         }
     }
 
