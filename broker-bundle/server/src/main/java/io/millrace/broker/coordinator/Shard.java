@@ -3,6 +3,7 @@ package io.millrace.broker.coordinator;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.PartitionProducers;
+import io.millrace.broker.log.ValidBatches;
 import io.millrace.broker.log.Verification;
 import io.millrace.broker.metadata.LedPartition;
 import java.time.Clock;
@@ -89,6 +90,9 @@ public final class Shard<M extends StateMachine> {
             Records read = log.read(offset, READ_BYTES, log.endOffset(), true);
             long before = offset;
             for (RecordBatch batch : read.batches()) {
+                if (!batch.isValid()) {
+                    throw ValidBatches.reportCorrupt(log, offset);
+                }
                 for (Record record : batch) {
                     if (batch.isControlBatch()) {
                         state.ended(batch.producerId(), ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT);
@@ -99,6 +103,9 @@ public final class Shard<M extends StateMachine> {
                 offset = batch.nextOffset();
             }
             if (offset == before) {
+                if (read.sizeInBytes() > 0) {
+                    throw ValidBatches.reportCorrupt(log, offset);
+                }
                 break;
             }
         }

@@ -7,6 +7,7 @@ import io.millrace.api.log.OffsetOutOfRangeException;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Committed;
 import io.millrace.broker.log.RemoteReadException;
+import io.millrace.broker.log.ValidBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,7 +19,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
 /** Reads one partition's log in process. */
@@ -109,7 +109,8 @@ final class PartitionReader implements LogReader {
                     + log.knownStartOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
             case IOException unreadable -> new UncheckedIOException(log.topicPartition() + " cannot be read", unreadable);
             case RemoteReadException notAtHand -> notAtHand;
-            case ApiException offline -> new UncheckedIOException(new IOException(log.topicPartition() + " cannot be read: " + offline.getMessage(), offline));
+            case ApiException offline -> new UncheckedIOException(log.topicPartition() + " cannot be read: " + offline.getMessage(),
+                    new IOException(offline.getMessage(), offline));
             case RuntimeException broken -> broken;
             default -> new IllegalStateException(log.topicPartition() + " cannot be read", cause);
         };
@@ -127,14 +128,14 @@ final class PartitionReader implements LogReader {
         if (!batches.hasRemaining()) {
             return new LogSlice(NOTHING, offset, end, List.of());
         }
-        long next = offset;
-        for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
-            next = batch.nextOffset();
+        ValidBatches valid = ValidBatches.of(batches, offset);
+        if (valid.bytes() == 0) {
+            throw ValidBatches.reportCorrupt(log, offset);
         }
-        long last = next;
-        List<AbortedTransaction> aborted = read.aborted().stream().filter(one -> one.firstOffset() < last)
+        long next = valid.nextOffset();
+        List<AbortedTransaction> aborted = read.aborted().stream().filter(one -> one.firstOffset() < next)
                 .map(one -> new AbortedTransaction(one.producerId(), one.firstOffset())).toList();
-        return new LogSlice(batches, next, end, aborted);
+        return new LogSlice(batches.slice(batches.position(), valid.bytes()), next, end, aborted);
     }
 
     private static ByteBuffer content(Records records) throws IOException {

@@ -7,6 +7,7 @@ import io.millrace.api.log.OffsetOutOfRangeException;
 import io.millrace.api.log.UnknownStartOffsetException;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.RemoteReadException;
+import io.millrace.broker.log.ValidBatches;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
@@ -30,7 +31,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -88,10 +88,10 @@ final class RoutingReader implements LogReader {
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
         return fromLeader(local -> local.read(offset, maxBytes, isolation), leader -> {
-            LogSlice slice = slice(offset, fetch(leader, offset, maxBytes, isolation, 0), isolation);
+            LogSlice slice = slice(leader, offset, fetch(leader, offset, maxBytes, isolation, 0), isolation);
             boolean isBeingLoaded = slice.nextOffset() == offset && offset < slice.endOffset();
             return isBeingLoaded
-                    ? slice(offset, fetch(leader, offset, maxBytes, isolation, MAX_WAIT_MS), isolation)
+                    ? slice(leader, offset, fetch(leader, offset, maxBytes, isolation, MAX_WAIT_MS), isolation)
                     : slice;
         });
     }
@@ -119,23 +119,21 @@ final class RoutingReader implements LogReader {
         return isolation == Isolation.READ_COMMITTED ? data.lastStableOffset() : data.highWatermark();
     }
 
-    private LogSlice slice(long offset, PartitionData data, Isolation isolation) {
+    private LogSlice slice(int leader, long offset, PartitionData data, Isolation isolation) {
         MemoryRecords records = (MemoryRecords) data.records();
-        long next = offset;
         ByteBuffer batches = records == null ? EMPTY : records.buffer().duplicate();
-        if (batches.hasRemaining()) {
-            int completeBytes = 0;
-            for (RecordBatch batch : records.batches()) {
-                next = batch.nextOffset();
-                completeBytes += batch.sizeInBytes();
-            }
-            batches.limit(batches.position() + completeBytes);
+        ValidBatches valid = ValidBatches.of(batches, offset);
+        if (batches.hasRemaining() && valid.bytes() == 0) {
+            String message = partition + " cannot be read: the batch at offset " + offset + " from node " + leader
+                    + " is corrupt; restart that node, so that it checks its log again";
+            throw new UncheckedIOException(message, new IOException(message));
         }
-        long last = next;
+        batches.limit(batches.position() + valid.bytes());
+        long next = valid.nextOffset();
         List<AbortedTransaction> aborted = data.abortedTransactions() == null
                 ? List.of()
                 : data.abortedTransactions().stream()
-                        .filter(transaction -> transaction.firstOffset() < last)
+                        .filter(transaction -> transaction.firstOffset() < next)
                         .map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset()))
                         .toList();
         return new LogSlice(batches, next, end(data, isolation), aborted);

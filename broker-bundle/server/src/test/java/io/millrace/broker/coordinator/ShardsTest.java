@@ -72,6 +72,22 @@ class ShardsTest {
                 .hasMessageContaining(TOPIC + "-1");
     }
 
+    /** As on a follower that becomes the coordinator long after it has written or checked the batch. */
+    @Test
+    void aBatchThatIsCorruptedAfterItsFirstReadIsNotLoaded() throws Exception {
+        write();
+        open();
+        PartitionLog log = logs().findFirst().orElseThrow();
+        assertThat(log.replica().verify(0, 1).nextOffset()).isOne();
+        try (RandomAccessFile file = new RandomAccessFile(folder.resolve(TOPIC + "-0").resolve("00000000000000000000.log").toFile(), "rw")) {
+            file.seek(file.length() - 2);
+            file.write('?');
+        }
+        Shards<Words> shards = Shards.load(TOPIC, PARTITIONS, new LocalLeaderPartitions(store, false), Clock.systemUTC(), clockwork, Words::new);
+        assertThatThrownBy(() -> words(shards, 0)).isInstanceOf(CoordinatorNotAvailableException.class).hasMessageContaining("is corrupt");
+        assertThat(log.replica().damagedFrom()).hasValue(0);
+    }
+
     @Test
     void whoWaitsForAnswersIsToldWhateverKeepsThemFromBeingLoaded() throws Exception {
         open();

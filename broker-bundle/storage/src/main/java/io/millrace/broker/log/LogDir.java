@@ -54,6 +54,7 @@ final class LogDir {
     private final CheckpointQueue checkpointQueue = new CheckpointQueue(logs);
     private final LogDirCheckpoint checkpoint;
     private final HighWatermarkCheckpoint highWatermarks;
+    private final CorruptOffsets corruptOffsets;
     private final DiskProbe probe;
     private final DiskWatchdog watchdog;
     /** Null if the folder could not be opened; so is what commits. */
@@ -72,6 +73,7 @@ final class LogDir {
         this.housekeeping = new LogHousekeeping(path, threads);
         this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), checkpointQueue, space, this::suspect);
         this.highWatermarks = new HighWatermarkCheckpoint(path, logs.values());
+        this.corruptOffsets = new CorruptOffsets(path, logs);
         this.probe = new DiskProbe(path, threads, this::fail);
         this.watchdog = new DiskWatchdog(path, threads, this::suspect);
         this.groupCommit = lock == null ? null : new GroupCommit(times, journal, threads, this::suspect);
@@ -141,12 +143,14 @@ final class LogDir {
 
     /** @param onSpace is run when the disk has space again that had none */
     void start(LogStoreConfig settings, Runnable onSpace, LogHousekeeping.Task retention) {
+        corruptOffsets.verifyStored();
         housekeeping.every(settings.checkpointInterval().toMillis(), () -> {
             if (space.look()) {
                 onSpace.run();
             }
             if (failure == null) {
                 checkpoint.run();
+                corruptOffsets.store();
             }
         });
         housekeeping.every(HIGH_WATERMARK_INTERVAL_MILLIS, () -> {
@@ -178,6 +182,10 @@ final class LogDir {
         return highWatermarks;
     }
 
+    CorruptOffsets corruptOffsets() {
+        return corruptOffsets;
+    }
+
     void add(List<SegmentedLog> added) throws IOException {
         DurableFile.syncFolder(path);
         added.forEach(this::found);
@@ -188,6 +196,7 @@ final class LogDir {
     /** Takes in a log whose folder was here at the start. */
     void found(SegmentedLog log) {
         logs.put(log.topicPartition(), log);
+        corruptOffsets.onChange();
         checkpointQueue.add(log);
     }
 
@@ -291,6 +300,7 @@ final class LogDir {
             if (failure == null) {
                 checkpoint.write(Map.of());
                 highWatermarks.update();
+                corruptOffsets.store();
                 Map<TopicPartition, ClosedLog> closed = new HashMap<>();
                 logs.forEach((partition, log) -> {
                     if (log.checkpoint().isComplete()) {

@@ -3,6 +3,7 @@ package io.millrace.broker.log;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,8 +136,37 @@ public final class LogSnapshot implements AutoCloseable {
         return files.stream().mapToLong(file -> file.bytes).sum();
     }
 
-    /** Returns whole batches from the first that ends after the offset; at least one, unless there is none. */
+    /**
+     * Returns whole batches from the first that ends after the offset; at least one, unless there is none. The caller
+     * must check their CRCs. If one is corrupt and still in the log, the log is marked as damaged.
+     */
     public synchronized byte[] read(long offset, int maxBytes) throws IOException {
+        byte[] batches;
+        try {
+            batches = find(offset, maxBytes);
+        } catch (ClosedChannelException e) {
+            // After an interrupt, a read would also close the log's own file.
+            throw e;
+        } catch (IOException e) {
+            verifyLog(offset, maxBytes);
+            throw e;
+        }
+        ValidBatches valid = ValidBatches.of(ByteBuffer.wrap(batches), offset);
+        if (valid.bytes() < batches.length) {
+            verifyLog(valid.nextOffset(), 1);
+        }
+        return batches;
+    }
+
+    /** A read of the log may end before a damaged batch, which only the following read reports. */
+    private void verifyLog(long offset, int maxBytes) {
+        if (log.isOnline()) {
+            long next = log.replica().verify(offset, maxBytes).nextOffset();
+            log.replica().verify(next, 1);
+        }
+    }
+
+    private byte[] find(long offset, int maxBytes) throws IOException {
         for (OpenSegment file : files) {
             if (file.endOffset > offset) {
                 int position = offset == nextOffset && file == nextFile ? nextPosition : positionBefore(file, offset);

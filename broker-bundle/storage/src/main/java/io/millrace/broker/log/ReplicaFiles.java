@@ -14,6 +14,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,17 +102,21 @@ final class ReplicaFiles implements ReplicaStorage {
 
     @Override
     public OptionalLong damagedFrom() {
-        long corrupt = corruptFrom.get();
-        long first = Math.min(
-                corrupt < log.startOffset() ? INTACT : corrupt,
-                manifest.firstLost().orElse(INTACT));
+        long first = Math.min(corruptFrom().orElse(INTACT), manifest.firstLost().orElse(INTACT));
         return first == INTACT ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    /** As {@link #damagedFrom}, without the missing segments that every start finds by itself. */
+    OptionalLong corruptFrom() {
+        long corrupt = corruptFrom.get();
+        return corrupt == INTACT || corrupt < log.startOffset() ? OptionalLong.empty() : OptionalLong.of(corrupt);
     }
 
     @Override
     public void markDamaged(long offset) {
         long start = log.startOffset();
         corruptFrom.updateAndGet(known -> known < start ? offset : Math.min(known, offset));
+        log.dir().corruptOffsets().onChange();
         damageListener.run();
     }
 
@@ -156,11 +161,18 @@ final class ReplicaFiles implements ReplicaStorage {
         int bytes = 0;
         long stamp = log.files().segments().stamp();
         try {
-            for (RecordBatch batch :
-                    log.read(offset, maxBytes, log.endOffset(), true).batches()) {
+            Records records = log.read(offset, maxBytes, log.endOffset(), true);
+            for (RecordBatch batch : records.batches()) {
+                // The CRC covers neither the magic nor the length.
+                if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
+                    throw new CorruptRecordException("the batch has magic " + batch.magic());
+                }
                 batch.ensureValid();
                 next = batch.nextOffset();
                 bytes += batch.sizeInBytes();
+            }
+            if (bytes == 0 && records.sizeInBytes() > 0) {
+                throw new CorruptRecordException("the batch has a wrong length");
             }
         } catch (CorruptRecordException e) {
             // A truncation changes a file under its readers.

@@ -77,9 +77,7 @@ final class NexmarkOnFlink implements NexmarkEngine, AutoCloseable {
                 "scan.startup.mode", "earliest-offset",
                 "properties.group.id", name,
                 "properties.isolation.level", "read_committed",
-                "properties.max.poll.records", "5000",
-                // A view does not verify checksums again, either.
-                "properties.check.crcs", "false");
+                "properties.max.poll.records", "5000");
     }
 
     private Map<String, String> sinkOptions() {

@@ -77,8 +77,16 @@ final class RemoteReader implements LogReader {
         if (batches.hasRemaining()) {
             int completeBytes = 0;
             for (RecordBatch batch : records.batches()) {
+                if (!batch.isValid()) {
+                    break;
+                }
                 next = batch.nextOffset();
                 completeBytes += batch.sizeInBytes();
+            }
+            if (completeBytes == 0) {
+                String message = "cannot read " + partition + ": the batch at offset " + offset
+                        + " is corrupt; move the leadership to an intact replica, or restore the topic";
+                throw new UncheckedIOException(message, new IOException(message));
             }
             batches.limit(batches.position() + completeBytes);
         }

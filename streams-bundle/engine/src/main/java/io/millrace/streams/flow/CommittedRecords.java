@@ -18,7 +18,7 @@ import org.apache.kafka.common.utils.CloseableIterator;
 
 /**
  * The records of a slice, without control records and those of aborted transactions, as a consumer with {@code read_committed} sees them
- * (KIP-98). Batches are decompressed one at a time, when they are reached. Their checksums were verified by the broker when it took them.
+ * (KIP-98). Batches are decompressed one at a time, when they are reached. Their checksums were verified by the reader.
  */
 public final class CommittedRecords implements Iterator<Record> {
 
