@@ -164,8 +164,8 @@ final class LogCopy {
         if (batch == null || !batch.isValid() || batch.nextOffset() <= offset) {
             throw new IOException("partition " + partition.topic() + "-" + partition.index() + " has a corrupt batch"
                     + " at offset " + offset + " on node " + partition.node()
-                    + "; the node copies it again from an in-sync replica, so try again when 'millrace status' is OK."
-                    + " Without another replica, restore the topic from an earlier backup");
+                    + "; read it with a consumer, so that the node copies it again from an in-sync replica."
+                    + " Without one, restore the topic from an earlier backup");
         }
         received.position(at + size);
         return batch;

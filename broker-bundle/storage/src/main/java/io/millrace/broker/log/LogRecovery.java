@@ -205,7 +205,7 @@ final class LogRecovery {
         if (wrong == null && whole == segment.fileBytes()) {
             return Found.WHOLE;
         }
-        if (known.left() != Left.CRASHED) {
+        if (known.left() != Left.CRASHED || segment.endOffset() < known.recoveryPoint()) {
             // Not a write that was cut off: somebody may have no other copy.
             Path aside = segment.logFile().resolveSibling(segment.logFile().getFileName() + ".damaged");
             Files.copy(segment.logFile(), aside, StandardCopyOption.REPLACE_EXISTING);
