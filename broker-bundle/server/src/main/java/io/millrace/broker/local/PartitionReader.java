@@ -128,7 +128,7 @@ final class PartitionReader implements LogReader {
         if (!batches.hasRemaining()) {
             return new LogSlice(NOTHING, offset, end, List.of());
         }
-        ValidBatches valid = ValidBatches.of(batches, offset);
+        ValidBatches valid = ValidBatches.of(batches, offset, end);
         if (valid.bytes() == 0) {
             throw ValidBatches.reportCorrupt(log, offset);
         }

@@ -122,7 +122,7 @@ final class RoutingReader implements LogReader {
     private LogSlice slice(int leader, long offset, PartitionData data, Isolation isolation) {
         MemoryRecords records = (MemoryRecords) data.records();
         ByteBuffer batches = records == null ? EMPTY : records.buffer().duplicate();
-        ValidBatches valid = ValidBatches.of(batches, offset);
+        ValidBatches valid = ValidBatches.of(batches, offset, data.highWatermark());
         if (batches.hasRemaining() && valid.bytes() == 0) {
             String message = partition + " cannot be read: the batch at offset " + offset + " from node " + leader
                     + " is corrupt; restart that node, so that it checks its log again";

@@ -34,9 +34,9 @@ class PartitionReaderTest {
         return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[] {42}));
     }
 
-    /** The length, and everything from the magic on. The format does not protect the offset and the leader epoch. */
+    /** All but the leader epoch, which the format does not protect. */
     static IntStream positions() {
-        return IntStream.concat(IntStream.range(8, 12), IntStream.range(16, BATCH_BYTES));
+        return IntStream.concat(IntStream.range(0, 12), IntStream.range(16, BATCH_BYTES));
     }
 
     @ParameterizedTest

@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
 final class CorruptOffsets {
 
     private static final Logger LOG = LoggerFactory.getLogger(CorruptOffsets.class);
-    private static final int VERIFY_BYTES = 1024 * 1024;
 
     private final OffsetCheckpoint checkpoint;
     private final Map<TopicPartition, SegmentedLog> logs;
@@ -49,7 +48,7 @@ final class CorruptOffsets {
         stored.forEach((partition, offset) -> {
             SegmentedLog log = logs.get(partition);
             if (log != null && log.isOnline()) {
-                log.replica().verify(offset, VERIFY_BYTES);
+                log.replica().verify(offset, ValidBatches.VERIFY_BYTES);
             }
         });
     }

@@ -137,50 +137,51 @@ public final class LogSnapshot implements AutoCloseable {
     }
 
     /**
-     * Returns whole batches from the first that ends after the offset; at least one, unless there is none. The caller
-     * must check their CRCs. If one is corrupt and still in the log, the log is marked as damaged.
+     * Returns whole batches from the first that ends after the offset; at least one, unless there is none.
+     *
+     * @throws IOException also if a batch is corrupt. If that is still in the log, the log is marked as damaged.
      */
     public synchronized byte[] read(long offset, int maxBytes) throws IOException {
-        byte[] batches;
         try {
-            batches = find(offset, maxBytes);
+            return find(offset, maxBytes);
         } catch (ClosedChannelException e) {
             // After an interrupt, a read would also close the log's own file.
             throw e;
         } catch (IOException e) {
-            verifyLog(offset, maxBytes);
+            if (log.isOnline()) {
+                // A read of the log may end before a damaged batch, which only the following read reports.
+                long next = log.replica().verify(offset, maxBytes).nextOffset();
+                log.replica().verify(next, ValidBatches.VERIFY_BYTES);
+            }
             throw e;
-        }
-        ValidBatches valid = ValidBatches.of(ByteBuffer.wrap(batches), offset);
-        if (valid.bytes() < batches.length) {
-            verifyLog(valid.nextOffset(), 1);
-        }
-        return batches;
-    }
-
-    /** A read of the log may end before a damaged batch, which only the following read reports. */
-    private void verifyLog(long offset, int maxBytes) {
-        if (log.isOnline()) {
-            long next = log.replica().verify(offset, maxBytes).nextOffset();
-            log.replica().verify(next, 1);
         }
     }
 
     private byte[] find(long offset, int maxBytes) throws IOException {
         for (OpenSegment file : files) {
             if (file.endOffset > offset) {
-                int position = offset == nextOffset && file == nextFile ? nextPosition : positionBefore(file, offset);
+                boolean continues = offset == nextOffset && file == nextFile;
+                int position = continues ? nextPosition : positionBefore(file, offset);
                 while (position < file.bytes) {
                     ByteBuffer header = read(file, position, HEADER_BYTES);
                     int size = size(file, header, 0, position);
-                    if (nextOffset(header, 0) > offset) {
-                        return readBatches(file, position, Math.max(size, maxBytes));
+                    if (continues || nextOffset(header, 0) > offset) {
+                        return requireValid(readBatches(file, position, Math.max(size, maxBytes)), offset, file);
                     }
                     position += size;
                 }
             }
         }
         return new byte[0];
+    }
+
+    private byte[] requireValid(byte[] batches, long offset, OpenSegment file) throws IOException {
+        ValidBatches valid = ValidBatches.of(ByteBuffer.wrap(batches), offset, file.endOffset);
+        if (valid.bytes() < batches.length) {
+            throw new IOException("partition " + log.topicPartition() + " has a corrupt batch at offset "
+                    + valid.nextOffset() + "; see 'millrace status'");
+        }
+        return batches;
     }
 
     /** A segment that has left the log has no index any more. */

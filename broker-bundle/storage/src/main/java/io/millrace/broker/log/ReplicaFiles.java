@@ -4,6 +4,7 @@ import io.millrace.broker.log.follow.LogState;
 import io.millrace.broker.log.follow.ReplicaRole;
 import io.millrace.broker.log.follow.ReplicaStorage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
-import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Records;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,25 +162,24 @@ final class ReplicaFiles implements ReplicaStorage {
         int bytes = 0;
         long stamp = log.files().segments().stamp();
         try {
-            Records records = log.read(offset, maxBytes, log.endOffset(), true);
-            for (RecordBatch batch : records.batches()) {
-                // The CRC covers neither the magic nor the length.
-                if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
-                    throw new CorruptRecordException("the batch has magic " + batch.magic());
-                }
-                batch.ensureValid();
-                next = batch.nextOffset();
-                bytes += batch.sizeInBytes();
+            long end = log.endOffset();
+            Records records = log.read(offset, maxBytes, end, true);
+            ByteBuffer batches = ByteBuffer.allocate(records.sizeInBytes());
+            if (records instanceof FileRecords file) {
+                file.readInto(batches, 0);
             }
-            if (bytes == 0 && records.sizeInBytes() > 0) {
-                throw new CorruptRecordException("the batch has a wrong length");
+            ValidBatches valid = ValidBatches.of(batches, offset, end);
+            next = valid.nextOffset();
+            bytes = valid.bytes();
+            if (bytes < records.sizeInBytes()) {
+                throw new CorruptRecordException("the batch has a wrong CRC, length or offset");
             }
         } catch (CorruptRecordException e) {
             // A truncation changes a file under its readers.
             if (!log.files().segments().replacedSince(stamp)) {
                 corrupt(next, e);
             }
-        } catch (KafkaException e) {
+        } catch (KafkaException | IOException e) {
             LOG.debug("{}: cannot verify offset {}: {}", log.topicPartition(), next, e.toString());
         }
         return new Verified(next, bytes);

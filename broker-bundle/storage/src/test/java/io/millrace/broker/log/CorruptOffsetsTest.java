@@ -1,11 +1,12 @@
 package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.log.CompactedStore.HandClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CorruptOffsetsTest {
 
     private static final String CHECKPOINT = "corrupt-offset-checkpoint";
+    private static final String SEGMENT = "table-0/00000000000000000000.log";
     /** A position in a batch. */
     private static final int VALUE = 72;
 
@@ -24,9 +26,9 @@ class CorruptOffsetsTest {
 
     private int secondBatch;
 
-    /** @param position in the length, the magic, the CRC, the last offset delta and the value */
+    /** @param position in the base offset, the length, the magic, the CRC, the last offset delta and the value */
     @ParameterizedTest
-    @ValueSource(ints = {9, 11, 16, 17, 26, VALUE})
+    @ValueSource(ints = {6, 7, 9, 11, 16, 17, 26, VALUE})
     void theNextStartKnowsTheCorruptOffset(int position) throws IOException {
         try (CompactedStore node = open()) {
             assertThat(corruptAndBackUp(node, position).replica().damagedFrom()).hasValue(1);
@@ -52,6 +54,27 @@ class CorruptOffsetsTest {
         assertThat(directory.resolve(CHECKPOINT)).doesNotExist();
     }
 
+    /** A crash cannot tear a batch below the recovery point, so the file may have the only copy of later ones. */
+    @Test
+    void aRecoveryThatTruncatesSyncedBatchesKeepsTheFile() throws IOException {
+        try (CompactedStore node = open()) {
+            // Recovery starts at the last index entry.
+            PartitionLog log = node.table("index.interval.bytes", "4096");
+            for (int number = 0; number < 4; number++) {
+                node.put(log, "key-" + number, "value");
+            }
+            secondBatch = log.read(0, 1, log.endOffset(), true).sizeInBytes();
+        }
+        flip(9);
+        Files.delete(directory.resolve(".kafka_cleanshutdown"));
+        byte[] original = Files.readAllBytes(directory.resolve(SEGMENT));
+
+        try (CompactedStore node = open()) {
+            assertThat(node.table().endOffset()).isOne();
+        }
+        assertThat(directory.resolve(SEGMENT + ".damaged")).hasBinaryContent(original);
+    }
+
     @Test
     void aRecreatedTopicIsNotDamaged() throws IOException {
         try (CompactedStore node = open()) {
@@ -72,8 +95,7 @@ class CorruptOffsetsTest {
         assertThat(log.replica().damagedFrom()).isEmpty();
 
         flip(position);
-        // Only a corrupt header fails the read. The caller checks the CRC.
-        var _ = catchThrowable(() -> backUp(log));
+        assertThatThrownBy(() -> backUp(log)).isInstanceOf(IOException.class).hasMessageContaining("table-0");
         return log;
     }
 
@@ -85,7 +107,7 @@ class CorruptOffsetsTest {
     }
 
     private void flip(int position) throws IOException {
-        Path segment = directory.resolve("table-0/00000000000000000000.log");
+        Path segment = directory.resolve(SEGMENT);
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(secondBatch + position);
             int before = file.read();
