@@ -2,6 +2,7 @@ package io.millrace.broker.share;
 
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.RemoteReadException;
+import io.millrace.broker.log.ValidBatches;
 import io.millrace.broker.share.queue.Batches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -56,6 +58,7 @@ final class LogBatches implements Batches, AutoCloseable {
 
     private int buffered;
     private List<AbortedTransaction> aborted = List.of();
+    private long wanted;
     private Entry current;
     /** The offsets of the current batch that are to be delivered, relative to its first. */
     private final BitSet acquired = new BitSet();
@@ -80,26 +83,44 @@ final class LogBatches implements Batches, AutoCloseable {
             return find(offset);
         } catch (RemoteReadException e) {
             throw new NotLoadedException(e);
+        } catch (KafkaStorageException | CorruptRecordException e) {
+            if (delivered.isEmpty()) {
+                throw e;
+            }
+            // The records that are already acquired must be delivered, or each attempt would use up one of theirs.
+            throw new NotLoadedException(e);
         }
     }
 
     private Batch find(long offset) {
+        wanted = offset;
         while (true) {
+            boolean follows = current != null && offset == current.last + 1;
             // Far ahead, the offset index is faster than walking.
             boolean walks = slice != null
                     && position < slice.sizeInBytes()
-                    && (offset == current.last + 1 || isBuffered(position, DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
+                    && (follows || isBuffered(position, DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
             if (!walks && !open(offset)) {
                 return null;
             }
             current = new Entry(bytes(position, DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
             position += current.bytes;
-            if (current.last >= offset) {
+            if (current.last >= offset || !walks || follows) {
+                requireValid(offset);
                 return current;
             }
-            if (!walks) {
-                throw damaged();
-            }
+        }
+    }
+
+    /** A consumer would reject the records of a corrupt batch, although another replica may have them intact. */
+    private void requireValid(long offset) {
+        // The offsets of a gap are never delivered, so the next batch must confirm it.
+        boolean overlapsNext = current.first > offset
+                && position < slice.sizeInBytes()
+                && bytes(position, Long.BYTES).getLong(0) <= current.last;
+        ValidBatches valid = ValidBatches.of(bytes(current.position, current.bytes), offset, limit);
+        if (overlapsNext || valid.bytes() == 0) {
+            throw damaged();
         }
     }
 
@@ -152,8 +173,8 @@ final class LogBatches implements Batches, AutoCloseable {
     }
 
     private KafkaStorageException damaged() {
-        return new KafkaStorageException(
-                log.topicPartition() + ": a batch header in " + slice.file().getName() + " is damaged");
+        return new KafkaStorageException(log.topicPartition() + ": "
+                + ValidBatches.reportCorrupt(log, wanted).getMessage());
     }
 
     @Override

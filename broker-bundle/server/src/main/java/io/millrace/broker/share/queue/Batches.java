@@ -16,7 +16,7 @@ public interface Batches {
     /** Adds records of the batch that {@link #at} returned last to the response; {@code last} is inclusive. */
     void deliver(long first, long last);
 
-    /** A batch is in the remote store. The acquisition ends with the records that it has so far. */
+    /** A batch is in the remote store, or unreadable. The acquisition ends with the records that it has so far. */
     final class NotLoadedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -37,12 +37,9 @@ class CorruptBatchIT {
         int port = Millrace.freePort();
         try (Millrace node = Millrace.start(data, "--set", "sql.listen=127.0.0.1:" + port);
                 SqlConnection sql = SqlConnection.to(node, port)) {
-            succeed(node, "topic", "create", "payments", "--partitions", "1");
-            for (int cents : List.of(100, 5550, 7)) {
-                succeed(node, "produce", "payments", "{\"cents\":" + cents + "}");
-            }
+            producePayments(node);
             assertThat(sql.run(SUM)).containsExactly("5657");
-            overwrite(data.resolve("broker/logs/payments-0/00000000000000000000.log"), ":5550", ":7550");
+            corruptTheSecondPayment(data);
 
             assertThatSqlOnAnExternalClusterFails(node);
             assertThatThrownBy(() -> sql.run(SUM)).hasMessageContaining(CAUSE);
@@ -51,6 +48,29 @@ class CorruptBatchIT {
         }
         try (Millrace node = Millrace.start(data)) {
             assertThat(run(node, "status").output()).contains(FINDING);
+        }
+    }
+
+    @Test
+    void aQueueDeliversTheRecordsBeforeACorruptBatchAndStopsThere() throws Exception {
+        Path data = directory.resolve("data");
+        try (Millrace node = Millrace.start(data)) {
+            succeed(node, "group", "config", "workers", "share.auto.offset.reset=earliest");
+            producePayments(node);
+            corruptTheSecondPayment(data);
+
+            String path = "/queues/workers/receive";
+            String request = "{\"topic\":\"payments\",\"wait_ms\":20000,\"max_records\":10}";
+            assertThat(node.send("POST", path, request).findValuesAsText("offset"))
+                    .containsExactly("0");
+            assertThat(run(node, "status").output()).contains(FINDING);
+        }
+    }
+
+    private static void producePayments(Millrace node) throws Exception {
+        succeed(node, "topic", "create", "payments", "--partitions", "1");
+        for (int cents : List.of(100, 5550, 7)) {
+            succeed(node, "produce", "payments", "{\"cents\":" + cents + "}");
         }
     }
 
@@ -63,11 +83,12 @@ class CorruptBatchIT {
         }
     }
 
-    private static void overwrite(Path segment, String text, String replacement) throws IOException {
-        int position = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(text);
+    private static void corruptTheSecondPayment(Path data) throws IOException {
+        Path segment = data.resolve("broker/logs/payments-0/00000000000000000000.log");
+        int position = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(":5550");
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(position);
-            file.writeBytes(replacement);
+            file.writeBytes(":7550");
         }
     }
 
