@@ -89,10 +89,7 @@ public final class Shard<M extends StateMachine> {
         while (offset < log.endOffset()) {
             Records read = log.read(offset, READ_BYTES, log.endOffset(), true);
             long before = offset;
-            for (RecordBatch batch : read.batches()) {
-                if (!batch.isValid()) {
-                    throw ValidBatches.reportCorrupt(log, offset);
-                }
+            for (RecordBatch batch : ValidBatches.list(read, offset, log.endOffset())) {
                 for (Record record : batch) {
                     if (batch.isControlBatch()) {
                         state.ended(batch.producerId(), ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT);

@@ -88,6 +88,20 @@ class ShardsTest {
         assertThat(log.replica().damagedFrom()).hasValue(0);
     }
 
+    /** The CRC does not cover it, and loading would skip the records up to the wrong offset. */
+    @Test
+    void aBatchWithACorruptBaseOffsetIsNotLoaded() throws Exception {
+        write();
+        open();
+        PartitionLog log = logs().findFirst().orElseThrow();
+        assertThat(log.replica().verify(0, 1).nextOffset()).isOne();
+        try (RandomAccessFile file = new RandomAccessFile(folder.resolve(TOPIC + "-0").resolve("00000000000000000000.log").toFile(), "rw")) {
+            file.writeLong(64);
+        }
+        Shards<Words> shards = Shards.load(TOPIC, PARTITIONS, new LocalLeaderPartitions(store, false), Clock.systemUTC(), clockwork, Words::new);
+        assertThatThrownBy(() -> words(shards, 0)).isInstanceOf(CoordinatorNotAvailableException.class).hasMessageContaining("is corrupt");
+    }
+
     @Test
     void whoWaitsForAnswersIsToldWhateverKeepsThemFromBeingLoaded() throws Exception {
         open();

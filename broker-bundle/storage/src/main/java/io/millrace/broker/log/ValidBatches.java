@@ -1,14 +1,18 @@
 package io.millrace.broker.log;
 
+import io.millrace.api.log.OrderedBatches;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
 
 /**
  * The check for code that uses the records it reads. A log checks each batch only once, and leaves later corruption to
- * its readers, as Kafka leaves it to the consumer. The CRC does not cover a batch's base offset, so that is compared
- * with the neighboring batches and the log's end.
+ * its readers, as Kafka leaves it to the consumer.
  *
  * @param bytes the size of the batches before the first corrupt or partial one
  * @param nextOffset the offset after them
@@ -24,29 +28,32 @@ public record ValidBatches(int bytes, long nextOffset) {
      * @param endOffset no batch of the read may end after it
      */
     public static ValidBatches of(ByteBuffer batches, long offset, long endOffset) {
-        int bytes = 0;
-        long next = offset;
-        // Set while the last batch follows a gap, which is either compaction or a wrong base offset.
-        ValidBatches beforeGap = null;
+        return check(MemoryRecords.readableRecords(batches.slice()), offset, endOffset, _ -> {});
+    }
+
+    /** As {@link #of}, but returns the valid batches. */
+    public static List<RecordBatch> list(Records read, long offset, long endOffset) {
+        List<RecordBatch> batches = new ArrayList<>();
+        long nextOffset = check(read, offset, endOffset, batches::add).nextOffset();
+        batches.removeIf(batch -> batch.nextOffset() > nextOffset);
+        return batches;
+    }
+
+    /** @param accepted may receive one batch more than is valid, if only the next shows that it is misplaced */
+    private static ValidBatches check(Records read, long offset, long endOffset, Consumer<RecordBatch> accepted) {
+        OrderedBatches ordered = new OrderedBatches(offset, endOffset);
         try {
-            for (RecordBatch batch :
-                    MemoryRecords.readableRecords(batches.slice()).batches()) {
+            for (RecordBatch batch : read.batches()) {
                 batch.ensureValid();
-                boolean overlaps = bytes == 0 ? batch.nextOffset() <= offset : batch.baseOffset() < next;
-                if (overlaps && beforeGap != null) {
-                    return beforeGap;
-                }
-                if (overlaps || batch.nextOffset() > endOffset) {
+                if (!ordered.add(batch.baseOffset(), batch.nextOffset(), batch.sizeInBytes())) {
                     break;
                 }
-                beforeGap = batch.baseOffset() > next ? new ValidBatches(bytes, next) : null;
-                bytes += batch.sizeInBytes();
-                next = batch.nextOffset();
+                accepted.accept(batch);
             }
         } catch (CorruptRecordException _) {
             // The read that begins at this batch reports it.
         }
-        return new ValidBatches(bytes, next);
+        return new ValidBatches(ordered.bytes(), ordered.nextOffset());
     }
 
     /**

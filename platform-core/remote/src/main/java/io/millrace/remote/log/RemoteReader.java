@@ -4,6 +4,7 @@ import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;
 import io.millrace.api.log.LogSlice.AbortedTransaction;
 import io.millrace.api.log.OffsetOutOfRangeException;
+import io.millrace.api.log.OrderedBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -75,20 +77,18 @@ final class RemoteReader implements LogReader {
         ByteBuffer batches = records == null ? EMPTY : records.buffer().duplicate();
         long next = offset;
         if (batches.hasRemaining()) {
-            int completeBytes = 0;
-            for (RecordBatch batch : records.batches()) {
-                if (!batch.isValid()) {
-                    break;
-                }
-                next = batch.nextOffset();
-                completeBytes += batch.sizeInBytes();
+            OrderedBatches valid = validBatches(records, offset, data.highWatermark());
+            if (valid.bytes() == 0) {
+                // Kafka notes the high watermark before it reads, so an intact batch may end after it.
+                valid = validBatches(records, offset, endOffset(Isolation.READ_UNCOMMITTED));
             }
-            if (completeBytes == 0) {
+            if (valid.bytes() == 0) {
                 String message = "cannot read " + partition + ": the batch at offset " + offset
                         + " is corrupt; move the leadership to an intact replica, or restore the topic";
                 throw new UncheckedIOException(message, new IOException(message));
             }
-            batches.limit(batches.position() + completeBytes);
+            batches.limit(batches.position() + valid.bytes());
+            next = valid.nextOffset();
         }
         long last = next;
         List<AbortedTransaction> aborted = data.abortedTransactions() == null
@@ -98,6 +98,21 @@ final class RemoteReader implements LogReader {
                         .map(txn -> new AbortedTransaction(txn.producerId(), txn.firstOffset()))
                         .toList();
         return new LogSlice(batches, next, end(data, isolation), aborted);
+    }
+
+    private static OrderedBatches validBatches(MemoryRecords records, long offset, long endOffset) {
+        OrderedBatches ordered = new OrderedBatches(offset, endOffset);
+        try {
+            for (RecordBatch batch : records.batches()) {
+                batch.ensureValid();
+                if (!ordered.add(batch.baseOffset(), batch.nextOffset(), batch.sizeInBytes())) {
+                    break;
+                }
+            }
+        } catch (CorruptRecordException _) {
+            // The read that begins at this batch reports it.
+        }
+        return ordered;
     }
 
     @Override

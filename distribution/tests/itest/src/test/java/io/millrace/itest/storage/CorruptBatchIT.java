@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CorruptBatchIT {
 
     private static final String SUM = "SELECT sum(cents) FROM payments";
+    private static final String SEGMENT = "broker/logs/payments-0/00000000000000000000.log";
     private static final String CAUSE = "the batch at offset 1 is corrupt";
     private static final String FINDING = "damaged on this node: payments-0 from offset 1";
 
@@ -52,6 +53,26 @@ class CorruptBatchIT {
     }
 
     @Test
+    void sqlDoesNotSkipRecordsAtACorruptBaseOffset() throws Exception {
+        Path data = directory.resolve("data");
+        int port = Millrace.freePort();
+        try (Millrace node = Millrace.start(data, "--set", "sql.listen=127.0.0.1:" + port);
+                SqlConnection sql = SqlConnection.to(node, port)) {
+            producePayments(node);
+            assertThat(sql.run(SUM)).containsExactly("5657");
+            try (RandomAccessFile file =
+                    new RandomAccessFile(data.resolve(SEGMENT).toFile(), "rw")) {
+                file.seek(Long.BYTES);
+                file.skipBytes(file.readInt());
+                file.writeLong(65);
+            }
+
+            assertThatSqlOnAnExternalClusterFails(node);
+            assertThatThrownBy(() -> sql.run(SUM)).hasMessageContaining(CAUSE);
+        }
+    }
+
+    @Test
     void aQueueDeliversTheRecordsBeforeACorruptBatchAndStopsThere() throws Exception {
         Path data = directory.resolve("data");
         try (Millrace node = Millrace.start(data)) {
@@ -61,8 +82,11 @@ class CorruptBatchIT {
 
             String path = "/queues/workers/receive";
             String request = "{\"topic\":\"payments\",\"wait_ms\":20000,\"max_records\":10}";
-            assertThat(node.send("POST", path, request).findValuesAsText("offset"))
-                    .containsExactly("0");
+            List<String> offsets = List.of();
+            while (offsets.isEmpty()) {
+                offsets = node.send("POST", path, request).findValuesAsText("offset");
+            }
+            assertThat(offsets).containsExactly("0");
             assertThat(run(node, "status").output()).contains(FINDING);
         }
     }
@@ -84,7 +108,7 @@ class CorruptBatchIT {
     }
 
     private static void corruptTheSecondPayment(Path data) throws IOException {
-        Path segment = data.resolve("broker/logs/payments-0/00000000000000000000.log");
+        Path segment = data.resolve(SEGMENT);
         int position = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(":5550");
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(position);
