@@ -31,9 +31,10 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
      * do. They are of the topic that was read: one that was made anew is read from its beginning.
      *
      * @param committed the offsets of the job's group
+     * @param truncationAdvice what to do if an input has lost records that were read
      * @throws UnfitStateException if records that the state holds would be read again, or new ones never
      */
-    public static Beginning of(String job, List<Input> inputs, Checkpoint checkpoint, Map<TopicPartition, Long> committed) {
+    public static Beginning of(String job, List<Input> inputs, Checkpoint checkpoint, Map<TopicPartition, Long> committed, String truncationAdvice) {
         Map<TopicPartition, Long> positions = new HashMap<>();
         Set<String> anew = new TreeSet<>();
         List<String> missing = new ArrayList<>();
@@ -44,7 +45,7 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
                 anew.add(input.partition().topic());
                 positions.put(input.partition(), input.start());
             } else if (set != null || kept != null) {
-                positions.put(input.partition(), checked(job, input, set != null ? set : kept.offset()));
+                positions.put(input.partition(), checked(input, set != null ? set : kept.offset(), truncationAdvice));
             } else if (checkpoint.isNone() && input.hasState() && input.end() > input.start()) {
                 missing.add(input.partition().toString());
             } else {
@@ -68,11 +69,10 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
         return new Beginning(Map.copyOf(some), notes);
     }
 
-    private static long checked(String job, Input input, long position) {
+    private static long checked(Input input, long position, String advice) {
         if (position > input.end()) {
             throw new UnfitStateException("its offset for " + input.partition() + " is " + position + ", but the partition ends at " + input.end()
-                    + ": records were lost, or the partition was restored from a backup; set the offset (kafka-consumer-groups --group " + job
-                    + " --reset-offsets) and restart the job");
+                    + ": records were lost, or the partition was restored from a backup; " + advice);
         }
         return position;
     }

@@ -38,7 +38,7 @@ public final class ChangelogTail {
     }
 
     /** Compaction keeps the first and last offset of a batch when it removes records. */
-    private static boolean isComplete(RecordBatch batch) {
+    static boolean isComplete(RecordBatch batch) {
         Integer count = batch.countOrNull();
         return count != null && count == batch.nextOffset() - batch.baseOffset();
     }

@@ -19,8 +19,16 @@ public record Checkpoint(Optional<Shape> shape, Map<String, String> changelogs, 
 
     public static final Checkpoint NONE = new Checkpoint(Optional.empty(), Map.of(), Map.of());
 
-    /** @param topicId tells the topic from a later one of its name */
-    public record Position(String topicId, long offset) {}
+    /**
+     * @param topicId   tells the topic from a later one of its name
+     * @param lastBatch the last one that was read before the offset, if it is known
+     */
+    public record Position(String topicId, long offset, Optional<BatchIdentity> lastBatch) {
+
+        public Position(String topicId, long offset) {
+            this(topicId, offset, Optional.empty());
+        }
+    }
 
     public Checkpoint {
         changelogs = Map.copyOf(changelogs);
@@ -30,6 +38,13 @@ public record Checkpoint(Optional<Shape> shape, Map<String, String> changelogs, 
     /** Whether nothing was committed yet. */
     public boolean isNone() {
         return shape.isEmpty();
+    }
+
+    /** Returns the last batch before a position, unless that is in another topic or was set by an operator. */
+    public Optional<BatchIdentity> lastBatchBefore(TopicPartition partition, String topicId, long offset) {
+        return Optional.ofNullable(positions.get(partition))
+                .filter(position -> position.topicId().equals(topicId) && position.offset() == offset)
+                .flatMap(Position::lastBatch);
     }
 
     /** Returns the topics that were deleted and recreated after the job had read from them. */

@@ -42,8 +42,12 @@ public final class CheckpointRecords {
     }
 
     public static byte[] value(Position position) {
+        String lastBatch = position.lastBatch()
+                .map(batch -> ",\"last_batch\":{\"base_offset\":" + batch.baseOffset() + ",\"last_offset\":" + batch.lastOffset()
+                        + ",\"producer_id\":" + batch.producerId() + ",\"max_timestamp\":" + batch.maxTimestamp() + "}")
+                .orElse("");
         // An id needs no escapes.
-        return ("{\"topic_id\":\"" + position.topicId() + "\",\"offset\":" + position.offset() + "}").getBytes(StandardCharsets.UTF_8);
+        return ("{\"topic_id\":\"" + position.topicId() + "\",\"offset\":" + position.offset() + lastBatch + "}").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Takes the next record of the topic. @throws IllegalArgumentException if it is none of a checkpoint */
@@ -58,11 +62,16 @@ public final class CheckpointRecords {
             } else {
                 int dash = name.lastIndexOf('-');
                 positions.put(new TopicPartition(name.substring(0, dash), Integer.parseInt(name.substring(dash + 1))),
-                        new Position(node.path("topic_id").asText(), node.path("offset").longValue()));
+                        new Position(node.path("topic_id").asText(), node.path("offset").longValue(), node.optional("last_batch").map(CheckpointRecords::batch)));
             }
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("\"" + name + "\" is not a valid checkpoint record: " + e.getMessage(), e);
         }
+    }
+
+    private static BatchIdentity batch(JsonNode node) {
+        return new BatchIdentity(node.required("base_offset").longValue(), node.required("last_offset").longValue(),
+                node.required("producer_id").longValue(), node.required("max_timestamp").longValue());
     }
 
     private static Map<String, String> texts(JsonNode object) {

@@ -62,6 +62,11 @@ public interface Flow {
      */
     default void onInputRecreated(String topic) {}
 
+    /** Returns what an operator should do after an input has lost records that the job had read. */
+    default String truncationAdvice(String job) {
+        return "set the offset (kafka-consumer-groups --group " + job + " --reset-offsets) and restart the job";
+    }
+
     /**
      * Returns whether the job counts as healthy only after its first record, or after some time without records. This
      * catches code that fails only when it processes a record.

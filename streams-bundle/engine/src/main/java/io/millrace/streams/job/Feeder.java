@@ -1,14 +1,16 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.log.LogReader.Isolation;
-import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;
 import io.millrace.api.log.OffsetOutOfRangeException;
+import io.millrace.streams.checkpoint.BatchIdentity;
+import io.millrace.streams.checkpoint.TruncationDetector;
 import io.millrace.streams.flow.Chunk;
 import io.millrace.streams.flow.CommittedRecords;
 import io.millrace.streams.flow.InputPartition;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +30,7 @@ final class Feeder {
 
     private static final RuntimeException OUT_OF_MEMORY = new IllegalStateException("the node had no memory left to read the job's input");
 
-    private final LogReader reader;
+    private final TruncationDetector reader;
     private final InputPartition input;
     private final Runnable signal;
     private final BlockingQueue<Chunk> ahead = new ArrayBlockingQueue<>(SLICES_AHEAD);
@@ -41,7 +43,7 @@ final class Feeder {
     /** Holds until the worker's next delivery, as the other inputs' records are older than that check. Saves a request per record if the leader is remote. */
     private boolean caughtUp;
 
-    Feeder(LogReader reader, InputPartition input, long offset, BooleanSupplier settled, Runnable signal) {
+    Feeder(TruncationDetector reader, InputPartition input, long offset, BooleanSupplier settled, Runnable signal) {
         this.reader = reader;
         this.input = input;
         this.position = offset;
@@ -119,6 +121,8 @@ final class Feeder {
             throw failure;
         }
         caughtUp = false;
+        // Aborted records move the position without a commit, and their batches must not pile up.
+        lastBatch();
         long skipped = input.skipped();
         while (input.waitingChunks() < SLICES_AHEAD) {
             Chunk chunk = ahead.poll();
@@ -134,6 +138,11 @@ final class Feeder {
         long read = position;
         caughtUp = caughtUp || ahead.isEmpty() && end <= read && reader.endOffset(Isolation.READ_COMMITTED) <= read;
         return caughtUp;
+    }
+
+    /** Returns the last batch before the task's position. Called by the worker. */
+    Optional<BatchIdentity> lastBatch() {
+        return reader.lastBatchBefore(input.position());
     }
 
     long lag() {

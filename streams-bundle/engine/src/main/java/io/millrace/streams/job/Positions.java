@@ -1,12 +1,18 @@
 package io.millrace.streams.job;
 
 import io.millrace.api.log.LocalLogs;
+import io.millrace.api.log.LogReader;
+import io.millrace.streams.checkpoint.BatchIdentity;
 import io.millrace.streams.checkpoint.Checkpoint;
 import io.millrace.streams.checkpoint.CheckpointRecords;
 import io.millrace.streams.checkpoint.Topics;
+import io.millrace.streams.checkpoint.TruncationDetector;
+import io.millrace.streams.checkpoint.UnfitStateException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -16,8 +22,10 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * A job's positions as they are committed: as offsets of its group, where Kafka's tools see and set them, and in its checkpoint topic, where they last
  * as long as its state does.
+ *
+ * @param previous what was committed before this run
  */
-record Positions(String checkpoint, Topics topics, LocalLogs logs) {
+record Positions(String checkpoint, Topics topics, LocalLogs logs, Checkpoint previous, String truncationAdvice) {
 
     /** @param stopping ends it early; what is returned then is of no use */
     static Checkpoint read(LocalLogs logs, String checkpoint, BooleanSupplier stopping) throws InterruptedException {
@@ -37,11 +45,23 @@ record Positions(String checkpoint, Topics topics, LocalLogs logs) {
         transactions.append(new ProducerRecord<>(checkpoint, 0, System.currentTimeMillis(), CheckpointRecords.stateKey(), state));
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         positions.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset, metadata.get(partition))));
-        commit(transactions, offsets);
+        commit(transactions, offsets, partition -> lastBatchAtStart(partition, positions.get(partition)));
+    }
+
+    /** Returns the reader for an input that this run reads from the offset on. */
+    TruncationDetector input(TopicPartition partition, LogReader reader, long offset) {
+        return new TruncationDetector(new TopicIdReader(reader, partition.topic(), topics.id(partition.topic()), logs::topicId),
+                lastBatchAtStart(partition, offset),
+                replaced -> new UnfitStateException(partition + " has lost records that were already read, and offset " + replaced
+                        + " now has another record; " + truncationAdvice));
+    }
+
+    private Optional<BatchIdentity> lastBatchAtStart(TopicPartition partition, long offset) {
+        return previous.lastBatchBefore(partition, topics.id(partition.topic()), offset);
     }
 
     /** @return how many records the transaction has */
-    long commit(Transactions transactions, Map<TopicPartition, OffsetAndMetadata> moved) {
+    long commit(Transactions transactions, Map<TopicPartition, OffsetAndMetadata> moved, Function<TopicPartition, Optional<BatchIdentity>> lastBatches) {
         long now = System.currentTimeMillis();
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         moved.forEach((partition, offset) -> {
@@ -50,7 +70,7 @@ record Positions(String checkpoint, Topics topics, LocalLogs logs) {
             if (logs.topicId(partition.topic()).filter(id::equals).isPresent()) {
                 offsets.put(partition, offset);
                 transactions.append(new ProducerRecord<>(checkpoint, 0, now, CheckpointRecords.key(partition),
-                        CheckpointRecords.value(new Checkpoint.Position(id, offset.offset()))));
+                        CheckpointRecords.value(new Checkpoint.Position(id, offset.offset(), lastBatches.apply(partition)))));
             }
         });
         return transactions.commit(offsets);

@@ -3,6 +3,8 @@ package io.millrace.streams.job;
 import io.millrace.api.job.ThreadProgress;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
+import io.millrace.streams.checkpoint.BatchIdentity;
+import io.millrace.streams.checkpoint.TruncationDetector;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.Task;
@@ -101,10 +103,9 @@ final class Worker {
         try {
             for (Task task : tasks) {
                 for (InputPartition input : task.inputs()) {
-                    LogReader reader = new TopicIdReader(reader(input.topic(), input.partition()), input.topic(), ready.seen().id(input.topic()),
-                            logs::topicId);
                     TopicPartition partition = new TopicPartition(input.topic(), input.partition());
                     long position = ready.beginning().positions().get(partition);
+                    TruncationDetector reader = ready.positions().input(partition, reader(input.topic(), input.partition()), position);
                     committed.put(partition, new OffsetAndMetadata(position, ready.metadata().get(partition)));
                     feeders.add(new Feeder(reader, input, position, () -> settled.test(input.topic()), signals::release));
                 }
@@ -271,16 +272,18 @@ final class Worker {
         tasks.forEach(Task::flush);
         pace.committed(System.nanoTime() - began);
         Map<TopicPartition, OffsetAndMetadata> moved = new HashMap<>();
+        Map<TopicPartition, Optional<BatchIdentity>> lastBatches = new HashMap<>();
         for (Feeder feeder : feeders) {
             InputPartition input = feeder.input();
             TopicPartition partition = new TopicPartition(input.topic(), input.partition());
             OffsetAndMetadata now = new OffsetAndMetadata(input.position(), input.metadata());
             if (!now.equals(committed.put(partition, now))) {
                 moved.put(partition, now);
+                lastBatches.put(partition, feeder.lastBatch());
             }
         }
         long sent = System.nanoTime();
-        long written = ready.positions().commit(transactions, moved);
+        long written = ready.positions().commit(transactions, moved, lastBatches::get);
         pace.acknowledged(System.nanoTime() - sent);
         counters.committed(System.nanoTime() - began, written);
         tasks.forEach(Task::committed);

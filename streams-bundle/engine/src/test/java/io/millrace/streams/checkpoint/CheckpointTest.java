@@ -13,6 +13,7 @@ import io.millrace.streams.checkpoint.Checkpoint.Position;
 import io.millrace.streams.plan.PlanBuilder;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
@@ -47,6 +48,18 @@ class CheckpointTest {
         assertThat(stored().positions()).isEqualTo(Map.of(new TopicPartition("a-1", 12), new Position("t1", 1L << 40)));
         assertThat(stored().changelogs()).isEqualTo(Map.of("j-counts-changelog", "c1"));
         assertThatCode(() -> stored().check("j", counting(10), THERE)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void theLastBatchIsStoredAndAppliesOnlyToItsOwnPosition() {
+        TopicPartition partition = new TopicPartition("a", 0);
+        BatchIdentity batch = new BatchIdentity(3, 4, -1, 1L << 40);
+        CheckpointRecords records = new CheckpointRecords();
+        records.add(CheckpointRecords.key(partition), CheckpointRecords.value(new Position("t1", 5, Optional.of(batch))));
+
+        assertThat(records.checkpoint().lastBatchBefore(partition, "t1", 5)).contains(batch);
+        assertThat(records.checkpoint().lastBatchBefore(partition, "t1", 2)).as("an offset that was reset").isEmpty();
+        assertThat(records.checkpoint().lastBatchBefore(partition, "t2", 5)).as("a recreated topic").isEmpty();
     }
 
     @Test

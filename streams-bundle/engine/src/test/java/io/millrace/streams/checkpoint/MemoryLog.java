@@ -2,6 +2,7 @@ package io.millrace.streams.checkpoint;
 
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;
+import io.millrace.api.log.OffsetOutOfRangeException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 final class MemoryLog implements LogReader {
 
     /** @param value null for a tombstone */
-    record Entry(long offset, String key, String value) {}
+    record Entry(long offset, long timestamp, String key, String value) {}
 
     private record Batch(long baseOffset, long nextOffset, int leaderEpoch, List<Entry> entries) {}
 
@@ -30,6 +31,7 @@ final class MemoryLog implements LogReader {
     private final List<Entry> history = new ArrayList<>();
 
     private long end;
+    private long clock;
     private int leaderEpoch;
 
     /** Appends one batch of alternating keys and values. */
@@ -37,7 +39,7 @@ final class MemoryLog implements LogReader {
         List<Entry> entries = new ArrayList<>();
         long base = end;
         for (int i = 0; i < keysAndValues.length; i += 2) {
-            entries.add(new Entry(end++, keysAndValues[i], keysAndValues[i + 1]));
+            entries.add(new Entry(end++, clock++, keysAndValues[i], keysAndValues[i + 1]));
         }
         history.addAll(entries);
         batches.add(new Batch(base, end, leaderEpoch, entries));
@@ -87,6 +89,12 @@ final class MemoryLog implements LogReader {
 
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
+        if (offset > end) {
+            throw new OffsetOutOfRangeException("offset " + offset + " is after the end");
+        }
+        if (offset == end) {
+            return new LogSlice(ByteBuffer.allocate(0), offset, end, List.of());
+        }
         Batch batch = batches.stream()
                 .filter(candidate -> candidate.nextOffset() > offset)
                 .findFirst()
@@ -121,8 +129,8 @@ final class MemoryLog implements LogReader {
                 RecordBatch.NO_TIMESTAMP,
                 batch.leaderEpoch())) {
             batch.entries()
-                    .forEach(entry ->
-                            builder.appendWithOffset(entry.offset(), 0, bytes(entry.key()), bytes(entry.value())));
+                    .forEach(entry -> builder.appendWithOffset(
+                            entry.offset(), entry.timestamp(), bytes(entry.key()), bytes(entry.value())));
             builder.overrideLastOffset(batch.nextOffset() - 1);
             return builder.build().buffer();
         }

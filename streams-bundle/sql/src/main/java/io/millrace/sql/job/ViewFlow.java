@@ -139,6 +139,11 @@ public final class ViewFlow implements FlowProgram, Flow {
     }
 
     @Override
+    public String truncationAdvice(String jobName) {
+        return "drop the view or sink and create it again";
+    }
+
+    @Override
     public Layout layout(ToIntFunction<String> partitions) {
         for (String topic : reads()) {
             if (!dataflow.readsInOneTask() && partitions.applyAsInt(topic) > dataflow.inputPartitions()) {

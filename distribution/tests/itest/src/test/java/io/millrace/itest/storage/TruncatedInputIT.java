@@ -1,0 +1,96 @@
+package io.millrace.itest.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.Result;
+import io.millrace.itest.support.SqlConnection;
+import io.millrace.testing.Suite;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The only replica of a view's input loses its last records, and new ones get their offsets. */
+@Timeout(900)
+@Tag(Suite.E2E)
+class TruncatedInputIT {
+
+    private static final String CREATE = "CREATE MATERIALIZED VIEW paid AS SELECT sum(cents) FROM payments";
+    private static final String FIX = "drop the view or sink and create it again";
+
+    @TempDir
+    private Path data;
+
+    private final int port = Millrace.freePort();
+
+    @Test
+    void aViewStaysFailedAfterItsInputHasGrownPastTheLostRecords() throws Exception {
+        Path segment = data.resolve("broker/logs/payments-0/00000000000000000000.log");
+        long firstBatchBytes;
+        try (Millrace node = start();
+                SqlConnection sql = SqlConnection.to(node, port)) {
+            succeed(node, "topic", "create", "payments", "--partitions", "1");
+            pay(node, 1);
+            firstBatchBytes = Files.size(segment);
+            pay(node, 20);
+            sql.run(CREATE);
+            assertThat(sql.run("TABLE paid")).containsExactly("21");
+            assertThat(node.terminate(SqlConnection.LIMIT)).isZero();
+        }
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.setLength(firstBatchBytes);
+        }
+        try (Millrace node = start()) {
+            awaitFinding(node, "but the partition ends at 1");
+            pay(node, 300);
+            pay(node, 4000);
+            assertThat(node.terminate(SqlConnection.LIMIT)).isZero();
+        }
+        String cause = "payments-0 has lost records that were already read";
+        try (Millrace node = start()) {
+            awaitFinding(node, cause);
+            node.kill();
+        }
+        try (Millrace node = start();
+                SqlConnection sql = SqlConnection.to(node, port)) {
+            awaitFinding(node, cause);
+            assertThat(sql.notices("TABLE paid")).contains(cause);
+            sql.run("DROP MATERIALIZED VIEW paid");
+            sql.run(CREATE);
+            assertThat(sql.run("TABLE paid")).containsExactly("4301");
+        }
+    }
+
+    private Millrace start() {
+        return Millrace.start(data, "--set", "sql.listen=127.0.0.1:" + port);
+    }
+
+    private static void awaitFinding(Millrace node, String cause) {
+        node.await(cause, SqlConnection.LIMIT, () -> {
+            String status = assertDoesNotThrow(() -> run(node, "status")).output();
+            return status.contains(cause) && status.contains(FIX);
+        });
+    }
+
+    private static void pay(Millrace node, int cents) throws Exception {
+        succeed(node, "produce", "payments", "{\"cents\":" + cents + "}");
+    }
+
+    private static void succeed(Millrace node, String... arguments) throws Exception {
+        Result result = run(node, arguments);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    private static Result run(Millrace node, String... arguments) throws Exception {
+        return Millrace.command(
+                SqlConnection.LIMIT,
+                Stream.concat(Stream.of(arguments), Stream.of("--url", node.url()))
+                        .toArray(String[]::new));
+    }
+}
