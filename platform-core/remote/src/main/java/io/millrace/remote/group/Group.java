@@ -117,7 +117,9 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
             coordinator.remove(memberId);
         }
         // Check on every iteration: a rejoin request made during a rebalance is dropped when the rebalance completes.
-        String reason = rejoinReason();
+        // A broker that restarts keeps the group's generation, so it does not ask for a rejoin, however long it was
+        // down.
+        String reason = assignment == Assignment.NONE ? "this node has no assignment" : rejoinReason();
         if (!reason.isEmpty()) {
             coordinator.requestRejoin(reason);
         }
