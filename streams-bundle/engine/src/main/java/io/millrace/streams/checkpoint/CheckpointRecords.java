@@ -44,7 +44,7 @@ public final class CheckpointRecords {
     public static byte[] value(Position position) {
         String lastBatch = position.lastBatch()
                 .map(batch -> ",\"last_batch\":{\"base_offset\":" + batch.baseOffset() + ",\"last_offset\":" + batch.lastOffset()
-                        + ",\"producer_id\":" + batch.producerId() + ",\"max_timestamp\":" + batch.maxTimestamp() + "}")
+                        + ",\"producer_id\":" + batch.producerId() + ",\"crc\":" + batch.crc() + ",\"suspect\":" + batch.suspect() + "}")
                 .orElse("");
         // An id needs no escapes.
         return ("{\"topic_id\":\"" + position.topicId() + "\",\"offset\":" + position.offset() + lastBatch + "}").getBytes(StandardCharsets.UTF_8);
@@ -71,7 +71,7 @@ public final class CheckpointRecords {
 
     private static BatchIdentity batch(JsonNode node) {
         return new BatchIdentity(node.required("base_offset").longValue(), node.required("last_offset").longValue(),
-                node.required("producer_id").longValue(), node.required("max_timestamp").longValue());
+                node.required("producer_id").longValue(), node.required("crc").longValue(), node.required("suspect").booleanValue());
     }
 
     private static Map<String, String> texts(JsonNode object) {

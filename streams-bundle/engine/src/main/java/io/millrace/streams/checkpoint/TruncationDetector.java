@@ -33,17 +33,19 @@ public final class TruncationDetector implements LogReader {
     private Optional<BatchIdentity> lastRead;
     private int leaderEpoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
     private boolean validated;
+    private volatile boolean suspect;
     private long emptyWaits;
 
     /**
      * @param lastBatch of an earlier run, if this one continues where that ended
-     * @param truncated returns the failure, given an offset whose record was replaced
+     * @param truncated returns the failure, given the last offset of the lost batch
      */
     public TruncationDetector(
             LogReader reader, Optional<BatchIdentity> lastBatch, LongFunction<RuntimeException> truncated) {
         this.reader = reader;
         this.lastProcessed = lastBatch;
         this.lastRead = lastBatch;
+        this.suspect = lastBatch.filter(BatchIdentity::suspect).isPresent();
         this.truncated = truncated;
     }
 
@@ -52,7 +54,7 @@ public final class TruncationDetector implements LogReader {
         while (!readAhead.isEmpty() && readAhead.element().baseOffset() < position) {
             lastProcessed = Optional.of(readAhead.remove());
         }
-        return lastProcessed;
+        return lastProcessed.map(batch -> batch.withSuspect(suspect));
     }
 
     @Override
@@ -105,21 +107,31 @@ public final class TruncationDetector implements LogReader {
     }
 
     private boolean validate(BatchIdentity expected) {
-        LogSlice slice;
-        try {
-            slice = reader.read(expected.baseOffset(), 1, Isolation.READ_UNCOMMITTED);
-        } catch (OffsetOutOfRangeException _) {
-            // Retention has deleted the batch. If the log ends before it instead, the read at the position fails.
-            return true;
+        // The log may start or end within the batch.
+        Optional<LogSlice> slice = readAt(expected.baseOffset()).or(() -> readAt(expected.lastOffset()));
+        // Without it, retention has deleted the batch. If the log ends before it instead, the next read fails.
+        boolean isLost = expected.suspect();
+        if (slice.isPresent()) {
+            Iterator<? extends RecordBatch> found = batches(slice.get()).iterator();
+            if (!found.hasNext()) {
+                return false;
+            }
+            isLost = expected.isReplacedBy(found.next());
         }
-        Iterator<? extends RecordBatch> found = batches(slice).iterator();
-        if (!found.hasNext()) {
-            return slice.nextOffset() > expected.baseOffset();
+        suspect = isLost;
+        if (isLost) {
+            throw truncated.apply(expected.lastOffset());
         }
-        if (expected.isReplacedBy(found.next())) {
-            throw truncated.apply(expected.baseOffset());
-        }
+        lastRead = Optional.of(expected.withSuspect(false));
         return true;
+    }
+
+    private Optional<LogSlice> readAt(long offset) {
+        try {
+            return Optional.of(reader.read(offset, 1, Isolation.READ_UNCOMMITTED));
+        } catch (OffsetOutOfRangeException _) {
+            return Optional.empty();
+        }
     }
 
     private static Iterable<? extends RecordBatch> batches(LogSlice slice) {

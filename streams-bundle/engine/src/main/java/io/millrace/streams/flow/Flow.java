@@ -64,7 +64,7 @@ public interface Flow {
 
     /** Returns what an operator should do after an input has lost records that the job had read. */
     default String truncationAdvice(String job) {
-        return "set the offset (kafka-consumer-groups --group " + job + " --reset-offsets) and restart the job";
+        return "set its offset to where the lost records began, with 'millrace group reset " + job + "'";
     }
 
     /**

@@ -72,13 +72,14 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
             return prepare(admin, transactions);
         }
         String advice = flow.truncationAdvice(job);
+        Positions positions = new Positions(topics.checkpoint(), seen, logs, checkpoint, advice);
+        positions.markTruncated(transactions, inputs);
         Beginning beginning = Beginning.of(job, inputs, checkpoint, offsets, advice).only(partition -> share.contains(flow.taskOf(partition)));
         Map<TopicPartition, String> metadata = new HashMap<>();
         beginning.positions().forEach((partition, offset) -> {
             OffsetAndMetadata there = committed.get(partition);
             metadata.put(partition, there != null && there.offset() == offset ? there.metadata() : "");
         });
-        Positions positions = new Positions(topics.checkpoint(), seen, logs, checkpoint, advice);
         Map<String, String> changelogs = new TreeMap<>();
         // Those are still to come that hold what is made of a pattern's topics.
         topics.changelogs().stream().filter(changelog -> seen.partitions(changelog) > 0).forEach(changelog -> changelogs.put(changelog, seen.id(changelog)));

@@ -3,12 +3,14 @@ package io.millrace.streams.job;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.streams.checkpoint.BatchIdentity;
+import io.millrace.streams.checkpoint.Beginning;
 import io.millrace.streams.checkpoint.Checkpoint;
 import io.millrace.streams.checkpoint.CheckpointRecords;
 import io.millrace.streams.checkpoint.Topics;
 import io.millrace.streams.checkpoint.TruncationDetector;
 import io.millrace.streams.checkpoint.UnfitStateException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -52,8 +54,25 @@ record Positions(String checkpoint, Topics topics, LocalLogs logs, Checkpoint pr
     TruncationDetector input(TopicPartition partition, LogReader reader, long offset) {
         return new TruncationDetector(new TopicIdReader(reader, partition.topic(), topics.id(partition.topic()), logs::topicId),
                 lastBatchAtStart(partition, offset),
-                replaced -> new UnfitStateException(partition + " has lost records that were already read, and offset " + replaced
-                        + " now has another record; " + truncationAdvice));
+                lost -> new UnfitStateException(partition + " has lost records that were already read, up to offset " + lost + "; "
+                        + truncationAdvice));
+    }
+
+    /** Stores which inputs end before the last batch that was read, which their later records might not reveal. */
+    void markTruncated(Transactions transactions, List<Beginning.Input> inputs) {
+        for (Beginning.Input input : inputs) {
+            Checkpoint.Position kept = previous.positions().get(input.partition());
+            if (kept != null && kept.topicId().equals(input.topicId())) {
+                kept.lastBatch().filter(batch -> !batch.suspect() && batch.lastOffset() >= input.end()).ifPresent(batch -> {
+                    append(transactions, input.partition(), new Checkpoint.Position(kept.topicId(), kept.offset(), Optional.of(batch.withSuspect(true))));
+                    transactions.commit(Map.of());
+                });
+            }
+        }
+    }
+
+    private void append(Transactions transactions, TopicPartition partition, Checkpoint.Position position) {
+        transactions.append(new ProducerRecord<>(checkpoint, 0, System.currentTimeMillis(), CheckpointRecords.key(partition), CheckpointRecords.value(position)));
     }
 
     private Optional<BatchIdentity> lastBatchAtStart(TopicPartition partition, long offset) {
@@ -62,15 +81,13 @@ record Positions(String checkpoint, Topics topics, LocalLogs logs, Checkpoint pr
 
     /** @return how many records the transaction has */
     long commit(Transactions transactions, Map<TopicPartition, OffsetAndMetadata> moved, Function<TopicPartition, Optional<BatchIdentity>> lastBatches) {
-        long now = System.currentTimeMillis();
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         moved.forEach((partition, offset) -> {
             String id = topics.id(partition.topic());
             // What was read of a topic before it was deleted counts, but the offsets of one that was made anew meanwhile are others.
             if (logs.topicId(partition.topic()).filter(id::equals).isPresent()) {
                 offsets.put(partition, offset);
-                transactions.append(new ProducerRecord<>(checkpoint, 0, now, CheckpointRecords.key(partition),
-                        CheckpointRecords.value(new Checkpoint.Position(id, offset.offset(), lastBatches.apply(partition)))));
+                append(transactions, partition, new Checkpoint.Position(id, offset.offset(), lastBatches.apply(partition)));
             }
         });
         return transactions.commit(offsets);

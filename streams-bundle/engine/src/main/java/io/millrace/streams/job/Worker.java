@@ -5,6 +5,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.streams.checkpoint.BatchIdentity;
 import io.millrace.streams.checkpoint.TruncationDetector;
+import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.InputPartition;
 import io.millrace.streams.flow.RunningTask;
 import io.millrace.streams.flow.Task;
@@ -208,7 +209,14 @@ final class Worker {
     private void deliver() {
         boolean skipped = false;
         for (Feeder feeder : feeders) {
-            skipped |= feeder.deliver();
+            try {
+                skipped |= feeder.deliver();
+            } catch (UnfitStateException truncated) {
+                // Stores the loss with the unchanged position.
+                committed.clear();
+                commit();
+                throw truncated;
+            }
         }
         if (!pace.isPending() && (skipped || transactions.isOpen())) {
             pace.requireCommit(System.nanoTime());

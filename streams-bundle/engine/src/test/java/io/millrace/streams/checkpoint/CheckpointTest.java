@@ -53,7 +53,7 @@ class CheckpointTest {
     @Test
     void theLastBatchIsStoredAndAppliesOnlyToItsOwnPosition() {
         TopicPartition partition = new TopicPartition("a", 0);
-        BatchIdentity batch = new BatchIdentity(3, 4, -1, 1L << 40);
+        BatchIdentity batch = new BatchIdentity(3, 4, -1, 0xFFFF_FFFFL, true);
         CheckpointRecords records = new CheckpointRecords();
         records.add(CheckpointRecords.key(partition), CheckpointRecords.value(new Position("t1", 5, Optional.of(batch))));
 

@@ -30,6 +30,7 @@ final class MemoryLog implements LogReader {
     /** All records that were appended and not truncated, including the compacted ones. */
     private final List<Entry> history = new ArrayList<>();
 
+    private long start;
     private long end;
     private long clock;
     private int leaderEpoch;
@@ -65,6 +66,10 @@ final class MemoryLog implements LogReader {
         leaderEpoch++;
     }
 
+    void deleteRecords(long before) {
+        start = before;
+    }
+
     List<Entry> history() {
         return history;
     }
@@ -79,7 +84,7 @@ final class MemoryLog implements LogReader {
 
     @Override
     public long startOffset() {
-        return 0;
+        return start;
     }
 
     @Override
@@ -89,8 +94,8 @@ final class MemoryLog implements LogReader {
 
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
-        if (offset > end) {
-            throw new OffsetOutOfRangeException("offset " + offset + " is after the end");
+        if (offset < start || offset > end) {
+            throw new OffsetOutOfRangeException("offset " + offset + " is out of range");
         }
         if (offset == end) {
             return new LogSlice(ByteBuffer.allocate(0), offset, end, List.of());

@@ -30,7 +30,7 @@ class TruncationDetectorTest {
         assertThat(failures).isBetween(1, runs - 1);
     }
 
-    /** Reads a part of a log, changes the log, and continues in the same run or a new one. Returns whether that failed. */
+    /** Reads a part of a log, changes the log, and continues in the same run or a new one. Returns whether records were lost. */
     private static boolean simulate(long seed) throws InterruptedException {
         Random random = new Random(seed);
         MemoryLog log = new MemoryLog();
@@ -46,16 +46,38 @@ class TruncationDetectorTest {
             log.compact(random.nextLong(end(log) + 1));
         }
 
-        boolean failed = false;
-        try {
-            TruncationDetector next = random.nextBoolean() ? reader : detector(log, committed);
-            next.awaitBeyond(position, READ_COMMITTED, Duration.ZERO);
-            readTo(next, position, end(log));
-        } catch (UnfitStateException _) {
-            failed = true;
+        log.deleteRecords(random.nextLong(isLost ? position : position + 1));
+        TruncationDetector next = random.nextBoolean() ? reader : detector(log, committed);
+        assertThat(fails(next, position)).as("seed %d", seed).isEqualTo(isLost);
+        if (isLost) {
+            log.compact(random.nextLong(end(log) + 1));
+            log.deleteRecords(random.nextLong(position + 1));
+            assertThat(fails(detector(log, next.lastBatchBefore(position)), position))
+                    .as("after the evidence may be gone, seed %d", seed)
+                    .isTrue();
         }
-        assertThat(failed).as("seed %d", seed).isEqualTo(isLost);
-        return failed;
+        return isLost;
+    }
+
+    private static boolean fails(TruncationDetector reader, long position) throws InterruptedException {
+        try {
+            reader.awaitBeyond(position, READ_COMMITTED, Duration.ZERO);
+            readTo(reader, position, reader.endOffset(READ_COMMITTED));
+            return false;
+        } catch (UnfitStateException _) {
+            return true;
+        }
+    }
+
+    @Test
+    void aJobContinuesOnceTheLostRecordsAreBack() throws InterruptedException {
+        MemoryLog log = logOf("a", "b");
+        TruncationDetector first = detector(log, Optional.empty());
+        readTo(first, 0, 2);
+
+        TruncationDetector second = detector(log, first.lastBatchBefore(2).map(batch -> batch.withSuspect(true)));
+        assertThat(fails(second, 2)).isFalse();
+        assertThat(second.lastBatchBefore(2)).isEqualTo(first.lastBatchBefore(2));
     }
 
     @Test

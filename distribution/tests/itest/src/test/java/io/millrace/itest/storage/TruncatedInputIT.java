@@ -10,7 +10,11 @@ import io.millrace.testing.Suite;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,6 +54,12 @@ class TruncatedInputIT {
             awaitFinding(node, "but the partition ends at 1");
             pay(node, 300);
             pay(node, 4000);
+            // Deleting the record that replaced the lost one must not hide the loss.
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+                admin.deleteRecords(Map.of(new TopicPartition("payments", 0), RecordsToDelete.beforeOffset(2)))
+                        .all()
+                        .get();
+            }
             assertThat(node.terminate(SqlConnection.LIMIT)).isZero();
         }
         String cause = "payments-0 has lost records that were already read";
@@ -60,10 +70,13 @@ class TruncatedInputIT {
         try (Millrace node = start();
                 SqlConnection sql = SqlConnection.to(node, port)) {
             awaitFinding(node, cause);
-            assertThat(sql.notices("TABLE paid")).contains(cause);
+            node.await(
+                    "a notice of the loss",
+                    SqlConnection.LIMIT,
+                    () -> assertDoesNotThrow(() -> sql.notices("TABLE paid")).contains(cause));
             sql.run("DROP MATERIALIZED VIEW paid");
             sql.run(CREATE);
-            assertThat(sql.run("TABLE paid")).containsExactly("4301");
+            assertThat(sql.run("TABLE paid")).containsExactly("4000");
         }
     }
 
