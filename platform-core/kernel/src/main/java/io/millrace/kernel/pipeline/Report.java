@@ -27,6 +27,12 @@ public record Report(
     /** @param incomplete why objects may be missing or outdated */
     public record OfNode(List<Report> reports, List<String> incomplete) {}
 
+    /** Keeps what the object is and its last problem, but nothing that could pass for its present condition. */
+    Report outdated() {
+        return new Report(
+                id, subtitle, "UNKNOWN", inputs, outputs, parts, null, null, null, true, problem, node, ageMs);
+    }
+
     boolean stuck() {
         return problem != null && problem.stuck();
     }

@@ -96,16 +96,18 @@ final class Sampler {
         List<Report> reports = new ArrayList<>();
         boolean isComplete = true;
         for (Reading reading : readings.values()) {
-            isComplete &= reading.objects != null
-                    && !reading.failed
-                    && (reading.call == null || reading.age().compareTo(OVERDUE) < 0);
+            boolean isCurrent =
+                    !reading.failed && (reading.call == null || reading.age().compareTo(OVERDUE) < 0);
+            isComplete &= isCurrent && reading.objects != null;
             if (reading.objects != null) {
-                reading.objects.forEach(object -> reports.add(tracks.report(object, node, now)));
+                reading.objects.stream()
+                        .map(object -> tracks.report(object, node, now))
+                        .forEach(report -> reports.add(isCurrent ? report : report.outdated()));
             }
         }
+        String name = node < 0 ? "this node" : "node " + node;
         return new Report.OfNode(
-                reports,
-                isComplete ? List.of() : List.of("node " + node + " cannot read the state of all its objects"));
+                reports, isComplete ? List.of() : List.of(name + " cannot read the state of all its objects"));
     }
 
     synchronized Series history(Id id) {

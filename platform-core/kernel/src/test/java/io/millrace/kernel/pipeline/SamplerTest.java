@@ -1,6 +1,7 @@
 package io.millrace.kernel.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.api.health.PipelineObject;
 import io.millrace.api.health.PipelineObject.Kind;
@@ -10,9 +11,11 @@ import io.millrace.api.health.PipelineReporter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SamplerTest {
 
@@ -40,6 +43,24 @@ class SamplerTest {
         sampler.sample(Duration.ofMinutes(1));
         assertThat(sampler.reports(2).reports()).extracting(Report::id).containsExactly(JOB);
         assertThat(sampler.reports(2).incomplete()).containsExactly("node 2 cannot read the state of all its objects");
+    }
+
+    @Test
+    @Timeout(60)
+    void theLastFiguresOfAReporterThatNowFailsAreNotReported() throws InterruptedException {
+        Iterator<PipelineObject> samples = List.of(job(1000, 0, 0)).iterator();
+        List<PipelineReporter> reporters = List.of(() -> List.of(samples.next()));
+        Sampler sampler = new Sampler(() -> reporters, InstantSource.fixed(Instant.ofEpochMilli(1000)));
+        sampler.sample(Duration.ofMinutes(1));
+        assertThat(sampler.reports(2).reports())
+                .extracting(Report::state, Report::lag, Report::behindMs)
+                .containsExactly(tuple("RUNNING", 0L, 0L));
+        while (sampler.reports(2).incomplete().isEmpty()) {
+            sampler.sample(Duration.ofMinutes(1));
+        }
+        assertThat(sampler.reports(2).reports())
+                .extracting(Report::state, Report::lag, Report::behindMs)
+                .containsExactly(tuple("UNKNOWN", null, null));
     }
 
     @Test
