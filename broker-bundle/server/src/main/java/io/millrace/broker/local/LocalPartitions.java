@@ -4,13 +4,16 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogWriter;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.request.Brokers;
 import io.millrace.broker.writer.LocalWriters;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
@@ -44,6 +47,13 @@ public final class LocalPartitions implements LocalLogs {
     @Override
     public Optional<String> topicId(String topic) {
         return metadata.image().topic(topic).map(image -> image.id().toString());
+    }
+
+    @Override
+    public List<Integer> offlinePartitions(String topic) {
+        return IntStream.range(0, partitions(topic).orElse(0))
+                .filter(partition -> metadata.leaderNode(new TopicPartition(topic, partition)).equals(OptionalInt.of(PartitionState.NO_LEADER)))
+                .boxed().toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.api.log;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -15,6 +16,11 @@ public interface LocalLogs {
 
     /** @return what tells the topic from an earlier one of its name, as Kafka's tools write it (KIP-516); empty if there is no such topic */
     Optional<String> topicId(String topic);
+
+    /** Returns the partitions of the topic that have no leader. Unlike a read, this does not wait for one. */
+    default List<Integer> offlinePartitions(String topic) {
+        return List.of();
+    }
 
     /** On an external cluster, topic metadata is cached for a second. After this call, it is fetched again before its next use. */
     default void invalidateMetadata() {

@@ -4,11 +4,13 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogWriter;
 import io.millrace.remote.settings.ClusterSettings;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 
 /** The partitions of the external cluster. None of them is stored in this process. */
 public final class RemoteLogs implements LocalLogs, AutoCloseable {
@@ -36,6 +38,16 @@ public final class RemoteLogs implements LocalLogs, AutoCloseable {
     @Override
     public Optional<String> topicId(String topic) {
         return topics.find(topic).map(found -> found.topicId().toString());
+    }
+
+    @Override
+    public List<Integer> offlinePartitions(String topic) {
+        return topics.find(topic).stream()
+                .flatMap(found -> found.partitions().stream())
+                .filter(partition ->
+                        partition.leader() == null || partition.leader().isEmpty())
+                .map(TopicPartitionInfo::partition)
+                .toList();
     }
 
     @Override

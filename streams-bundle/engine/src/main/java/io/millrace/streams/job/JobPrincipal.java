@@ -5,6 +5,7 @@ import io.millrace.api.broker.GroupMember;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -92,6 +93,11 @@ record JobPrincipal(String job) {
         @Override
         public Optional<String> topicId(String topic) {
             return logs.topicId(topic);
+        }
+
+        @Override
+        public List<Integer> offlinePartitions(String topic) {
+            return logs.offlinePartitions(topic);
         }
 
         @Override

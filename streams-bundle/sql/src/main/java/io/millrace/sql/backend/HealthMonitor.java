@@ -4,6 +4,7 @@ import io.millrace.api.health.HealthCheck;
 import io.millrace.api.health.PipelineObject;
 import io.millrace.api.health.PipelineObject.Problem;
 import io.millrace.api.health.PipelineObject.Progress;
+import io.millrace.api.log.OffsetOutOfRangeException;
 import io.millrace.api.metrics.Meter;
 import io.millrace.api.metrics.Meters;
 import io.millrace.api.metrics.Tags;
@@ -149,7 +150,8 @@ final class HealthMonitor implements AutoCloseable {
 
     private Progress progress(ObjectStatus status) {
         CatalogEntry entry = status.entry();
-        if (entry.status() != CatalogEntry.Status.READY) {
+        if (entry.status() != CatalogEntry.Status.READY
+                || resources.offlinePartitions.problem(entry).isPresent()) {
             return Progress.UNKNOWN;
         }
         try {
@@ -163,7 +165,7 @@ final class HealthMonitor implements AutoCloseable {
             }
             Duration delay = resources.databases.delay(entry);
             return new Progress(offsets.position(), delay.isZero() ? 0 : -1, Optional.of(delay));
-        } catch (SqlException | KafkaException | UncheckedIOException e) {
+        } catch (SqlException | KafkaException | UncheckedIOException | OffsetOutOfRangeException e) {
             LOG.debug("cannot read the offsets of {}", entry.describe(), e);
             return Progress.UNKNOWN;
         }
@@ -241,6 +243,7 @@ final class HealthMonitor implements AutoCloseable {
                             .deletedTopics
                             .problem(entry)
                             .or(() -> resources.databases.problem(entry))
+                            .or(() -> resources.offlinePartitions.problem(entry))
                             .or(() ->
                                     resources.databases.diagnosis(entry).ofBadRows(ObjectStatus.rows(resources, entry)))
                             .map(Diagnosis::text);

@@ -46,7 +46,9 @@ record ObjectStatus(
                 : resources.rest.get("jobs", entry.jobName()).orElse(MissingNode.getInstance());
         String jobState = job.path("state").asText(entry.dataflow() == null ? RUNNING : "MISSING");
         long lag = job.path("lag").asLong();
-        if (entry.dataflow() != null && entry.hasConnector()) {
+        if (entry.dataflow() != null
+                && entry.hasConnector()
+                && resources.offlinePartitions.problem(entry).isEmpty()) {
             lag += new Backlog(resources.topics).unwritten(entry);
         }
         Problems rows = rows(resources, entry);
@@ -91,6 +93,7 @@ record ObjectStatus(
                                 .map(found -> new Problem(
                                         found.stuck() || ofConnector.isPresent(), found.cause(), found.fix())),
                         resources.databases.problem(entry),
+                        resources.offlinePartitions.problem(entry),
                         ofJob,
                         ofConnector,
                         missingTopic(resources, entry),

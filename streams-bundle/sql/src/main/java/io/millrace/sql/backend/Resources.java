@@ -50,6 +50,7 @@ final class Resources implements Host, AutoCloseable {
     final EpochLog log;
     final SourceTables tables = new SourceTables(this);
     final DeletedTopics deletedTopics = new DeletedTopics(this);
+    final OfflinePartitions offlinePartitions = new OfflinePartitions(this);
     final Rebuilds rebuilds = new Rebuilds(this);
     final DatabaseWatch databases;
     final Indexes indexes;
