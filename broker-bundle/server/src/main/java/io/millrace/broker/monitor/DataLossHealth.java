@@ -45,7 +45,8 @@ public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
                 partitions(),
                 "records that had been on this node's disk were missing or corrupt at startup, and there is no"
                         + " other replica; see the node's log, check the disk, and restore a backup or produce"
-                        + " them again. If a transaction marker was lost, aborted records may become visible."
+                        + " them again. For a table of a SQL source, run ALTER SOURCE ... REFRESH TABLE; for a view,"
+                        + " create it again. If a transaction marker was lost, aborted records may become visible."
                         + " A clean restart clears this finding, unless the log still has a gap");
         return Stream.concat(lost.stream(), strays().stream()).toList();
     }

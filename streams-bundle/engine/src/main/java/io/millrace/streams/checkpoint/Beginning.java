@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -31,10 +32,11 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
      * do. They are of the topic that was read: one that was made anew is read from its beginning.
      *
      * @param committed the offsets of the job's group
-     * @param truncationAdvice what to do if an input has lost records that were read
+     * @param truncationAdvice returns what to do if an input topic has lost records that were read
      * @throws UnfitStateException if records that the state holds would be read again, or new ones never
      */
-    public static Beginning of(String job, List<Input> inputs, Checkpoint checkpoint, Map<TopicPartition, Long> committed, String truncationAdvice) {
+    public static Beginning of(String job, List<Input> inputs, Checkpoint checkpoint, Map<TopicPartition, Long> committed,
+            UnaryOperator<String> truncationAdvice) {
         Map<TopicPartition, Long> positions = new HashMap<>();
         Set<String> anew = new TreeSet<>();
         List<String> missing = new ArrayList<>();
@@ -69,10 +71,10 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
         return new Beginning(Map.copyOf(some), notes);
     }
 
-    private static long checked(Input input, long position, String advice) {
+    private static long checked(Input input, long position, UnaryOperator<String> advice) {
         if (position > input.end()) {
             throw new UnfitStateException("its offset for " + input.partition() + " is " + position + ", but the partition ends at " + input.end()
-                    + ": records were lost, or the partition was restored from a backup; " + advice);
+                    + ": records were lost, or the partition was restored from a backup; " + advice.apply(input.partition().topic()));
         }
         return position;
     }

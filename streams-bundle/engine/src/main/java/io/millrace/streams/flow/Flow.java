@@ -64,7 +64,14 @@ public interface Flow {
 
     /** Returns what an operator should do after an input has lost records that the job had read. */
     default String truncationAdvice(String job) {
-        return "set its offset to where the lost records began, with 'millrace group reset " + job + "'";
+        // Without --topic, the command would also rewind the other inputs and the repartition topics.
+        return "set the offset of only that partition to where the lost records began, with 'millrace group reset "
+                + job + " --topic TOPIC:PARTITION --to OFFSET'";
+    }
+
+    /** As {@link #truncationAdvice(String)}, for a flow whose advice depends on the topic that lost the records. */
+    default String truncationAdvice(String job, String topic) {
+        return truncationAdvice(job);
     }
 
     /**

@@ -2,8 +2,8 @@ package io.millrace.streams.job;
 
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
-import io.millrace.api.log.UnknownStartOffsetException;
 import io.millrace.api.log.LogReader.Isolation;
+import io.millrace.api.log.UnknownStartOffsetException;
 import io.millrace.streams.checkpoint.Beginning;
 import io.millrace.streams.checkpoint.Checkpoint;
 import io.millrace.streams.checkpoint.CheckpointRecords;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -71,7 +72,7 @@ record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics
         if (isFirst && inputs.stream().anyMatch(Beginning.Input::hasState) && !Positions.read(logs, topics.checkpoint(), stopping).isNone()) {
             return prepare(admin, transactions);
         }
-        String advice = flow.truncationAdvice(job);
+        UnaryOperator<String> advice = topic -> flow.truncationAdvice(job, topic);
         Positions positions = new Positions(topics.checkpoint(), seen, logs, checkpoint, advice);
         positions.markTruncated(transactions, inputs);
         Beginning beginning = Beginning.of(job, inputs, checkpoint, offsets, advice).only(partition -> share.contains(flow.taskOf(partition)));

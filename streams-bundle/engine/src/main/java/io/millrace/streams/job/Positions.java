@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -27,7 +28,7 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param previous what was committed before this run
  */
-record Positions(String checkpoint, Topics topics, LocalLogs logs, Checkpoint previous, String truncationAdvice) {
+record Positions(String checkpoint, Topics topics, LocalLogs logs, Checkpoint previous, UnaryOperator<String> truncationAdvice) {
 
     /** @param stopping ends it early; what is returned then is of no use */
     static Checkpoint read(LocalLogs logs, String checkpoint, BooleanSupplier stopping) throws InterruptedException {
@@ -55,7 +56,7 @@ record Positions(String checkpoint, Topics topics, LocalLogs logs, Checkpoint pr
         return new TruncationDetector(new TopicIdReader(reader, partition.topic(), topics.id(partition.topic()), logs::topicId),
                 lastBatchAtStart(partition, offset),
                 lost -> new UnfitStateException(partition + " has lost records that were already read, up to offset " + lost + "; "
-                        + truncationAdvice));
+                        + truncationAdvice.apply(partition.topic())));
     }
 
     /** Stores which inputs end before the last batch that was read, which their later records might not reveal. */

@@ -22,7 +22,7 @@ class BeginningTest {
     }
 
     private static Beginning beginning(Input input, Checkpoint checkpoint, Map<TopicPartition, Long> committed) {
-        return Beginning.of("j", List.of(input), checkpoint, committed, "set the offset");
+        return Beginning.of("j", List.of(input), checkpoint, committed, _ -> "set the offset");
     }
 
     @Test

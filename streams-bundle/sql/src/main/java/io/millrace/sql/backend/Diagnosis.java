@@ -53,7 +53,8 @@ record Diagnosis(CatalogEntry entry, String database) {
     private static final Pattern BAD_RECORD = Pattern.compile("^\\w{5}: (record [\\w.-]+@\\d+): ");
     /** The messages of views that end with their fix, and those of the engine's guards. */
     private static final Pattern OWN_FAILURE =
-            Pattern.compile("; (drop (the views?|its object) |upgrade the node)|^no progress for more than [^;]*;");
+            Pattern.compile("; (drop (the views?|its object) |upgrade the node|run (ALTER SOURCE|DROP MATERIALIZED) )"
+                    + "|^no progress for more than [^;]*;");
 
     /** Splits a message of the form "cause; fix". */
     static Problem parse(boolean stuck, String message, String defaultFix) {
@@ -224,6 +225,16 @@ record Diagnosis(CatalogEntry entry, String database) {
                 cause,
                 "run DROP " + subject() + " CASCADE, delete any of its topics that exists again,"
                         + " and create it and its readers again");
+    }
+
+    /** For a topic of the object that has lost rows. A new reader would lack them too, so the object comes first. */
+    Optional<String> refill(String topic) {
+        if (entry.isDatabaseSource()) {
+            return Optional.ofNullable(SourceTables.members(entry).get(topic))
+                    .map(table -> "run " + alter("REFRESH TABLE " + quoted(table))
+                            + ", then drop the view or sink and create it again");
+        }
+        return entry.kind() == ObjectKind.MATERIALIZED_VIEW ? Optional.of(recreate()) : Optional.empty();
     }
 
     private Problem waiting(String detail) {

@@ -134,6 +134,11 @@ final class Resources implements Host, AutoCloseable {
     }
 
     @Override
+    public Optional<String> refillAdvice(String topic) {
+        return catalog.read().topicOwner(topic).flatMap(owner -> new Diagnosis(owner, "").refill(topic));
+    }
+
+    @Override
     public NodeEpochs epochs() {
         return new NodeEpochs(this);
     }

@@ -28,6 +28,11 @@ public interface Host {
         return epochs().id(job.dataflow().output().topic());
     }
 
+    /** Returns how to repair a topic that has lost rows, and then its readers, if its owner can write the rows again. */
+    default Optional<String> refillAdvice(String topic) {
+        return Optional.empty();
+    }
+
     /** Returns why the job must wait: its creator may no longer run it, or a table that it reads has changed. */
     Optional<String> denial(ViewJob job);
 

@@ -144,6 +144,11 @@ public final class ViewFlow implements FlowProgram, Flow {
     }
 
     @Override
+    public String truncationAdvice(String jobName, String topic) {
+        return host.refillAdvice(topic).orElseGet(() -> truncationAdvice(jobName));
+    }
+
+    @Override
     public Layout layout(ToIntFunction<String> partitions) {
         for (String topic : reads()) {
             if (!dataflow.readsInOneTask() && partitions.applyAsInt(topic) > dataflow.inputPartitions()) {

@@ -3,13 +3,18 @@ package io.millrace.itest.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.millrace.itest.programs.WordCount;
 import io.millrace.itest.support.Millrace;
+import io.millrace.itest.support.PipelineObjects;
+import io.millrace.itest.support.PluginFile;
 import io.millrace.itest.support.Result;
 import io.millrace.itest.support.SqlConnection;
+import io.millrace.itest.support.TopicTail;
 import io.millrace.testing.Suite;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The only replica of a view's input loses its last records, and new ones get their offsets. */
+/** The only replica of an input loses its last records, and new ones get their offsets. */
 @Timeout(900)
 @Tag(Suite.E2E)
 class TruncatedInputIT {
@@ -78,6 +83,53 @@ class TruncatedInputIT {
             sql.run(CREATE);
             assertThat(sql.run("TABLE paid")).containsExactly("4000");
         }
+    }
+
+    @Test
+    void theSuggestedResetOfAJobRepeatsNoRecordOfItsRepartitionTopic(@TempDir Path plugins) throws Exception {
+        Path segment = data.resolve("broker/logs/lines-0/00000000000000000000.log");
+        long firstBatchBytes;
+        try (Millrace node = start()) {
+            succeed(node, "topic", "create", "lines", "--partitions", "1");
+            succeed(node, "topic", "create", "word-counts", "--partitions", "1");
+            succeed(node, "produce", "lines", "word ".repeat(100));
+            firstBatchBytes = Files.size(segment);
+            succeed(node, "produce", "lines", "word");
+            Path plugin = PluginFile.of(WordCount.class).writeTo(plugins.resolve("words-1.0.0.jar"));
+            node.sendFile("POST", "/plugins?filename=words-1.0.0.jar", plugin);
+            node.send("POST", "/jobs", "{\"name\": \"words\", \"job\": \"WordCount\"}");
+            node.await(
+                    "the first counts",
+                    SqlConnection.LIMIT,
+                    () -> !countsFrom101(node).isEmpty());
+            assertThat(node.terminate(SqlConnection.LIMIT)).isZero();
+        }
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.setLength(firstBatchBytes);
+        }
+        try (Millrace node = start()) {
+            String fix = PipelineObjects.of(node)
+                    .awaitCause("job words", "but the partition ends at 1")
+                    .at("/problem/fix")
+                    .asText();
+            succeed(node, "produce", "lines", "word end");
+            String reset = fix.replaceFirst(".*'millrace (group reset [^']*)'.*", "$1")
+                    .replace("TOPIC:PARTITION", "lines:0")
+                    .replace("OFFSET", "1");
+            succeed(node, reset.split(" "));
+            succeed(node, "job", "restart", "words");
+            node.await(
+                    "the count of the last word",
+                    SqlConnection.LIMIT,
+                    () -> countsFrom101(node).contains("1"));
+            assertThat(countsFrom101(node)).containsExactlyInAnyOrder("101", "102", "1");
+        }
+    }
+
+    private static List<String> countsFrom101(Millrace node) {
+        return TopicTail.committed(node.bootstrap(), "word-counts").stream()
+                .dropWhile(count -> !count.equals("101"))
+                .toList();
     }
 
     private Millrace start() {
