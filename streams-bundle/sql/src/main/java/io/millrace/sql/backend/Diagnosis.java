@@ -2,6 +2,7 @@ package io.millrace.sql.backend;
 
 import io.millrace.api.health.PipelineObject.Problem;
 import io.millrace.sql.ast.ObjectKind;
+import io.millrace.sql.job.ViewJob;
 import io.millrace.sql.metastore.CatalogEntry;
 import io.millrace.sql.operator.Problems;
 import io.millrace.sql.platform.LocalRest;
@@ -120,6 +121,10 @@ record Diagnosis(CatalogEntry entry, String database) {
     }
 
     private Problem ofConnectorError(String error) {
+        if (error.contains(": a record could not be written: ")) {
+            return new Problem(
+                    true, "writing to its topics fails", "correct the error that " + show() + " has" + RETRIES);
+        }
         return find(REJECTED_ROW, error)
                 .map(reason -> new Problem(
                         true,
@@ -185,14 +190,20 @@ record Diagnosis(CatalogEntry entry, String database) {
                             ? "correct the error that " + show() + " has"
                             : detail.substring(fix + 2)));
         }
-        return Stream.of("FAILED", "RESTARTING", "STOPPED")
-                .filter(state::equals)
-                .findFirst()
-                .map(_ -> new Problem(
-                        true,
-                        "its job has " + (detail.contains("heap") ? "run out of heap" : "failed"),
-                        "correct the error that " + show() + " has, and run 'millrace job restart " + entry.jobName()
-                                + "'"));
+        String correct = "correct the error that " + show() + " has";
+        if (state.equals("FAILED") || (state.equals("RESTARTING") && detail.contains("heap"))) {
+            return Optional.of(new Problem(
+                    true,
+                    "its job has " + (detail.contains("heap") ? "run out of heap" : "failed"),
+                    correct + ", and " + restartJob()));
+        }
+        return switch (state) {
+            case "RESTARTING" ->
+                Optional.of(new Problem(true, "its job is restarting after an error", "if that repeats, " + correct));
+            case "STOPPED" ->
+                Optional.of(new Problem(true, "its job has stopped", "unless a node is stopping, " + restartJob()));
+            default -> Optional.empty();
+        };
     }
 
     Problem missingTopic(String topic) {
@@ -240,6 +251,9 @@ record Diagnosis(CatalogEntry entry, String database) {
     private Problem waiting(String detail) {
         if (detail.startsWith("waits for topic ")) {
             return missingTopic(detail.substring("waits for topic ".length()));
+        } else if (detail.equals("waits for " + ViewJob.KIND)) {
+            return new Problem(
+                    true, "a node that runs its job is starting or stopping", "wait until that has finished");
         } else if (detail.startsWith("it runs with the rights")) {
             return new Problem(true, detail, "grant that");
         }
@@ -306,6 +320,10 @@ record Diagnosis(CatalogEntry entry, String database) {
 
     private String show() {
         return "SHOW " + entry.kind().keywords() + "S";
+    }
+
+    private String restartJob() {
+        return "run 'millrace job restart " + entry.jobName() + "'";
     }
 
     private String recreate() {

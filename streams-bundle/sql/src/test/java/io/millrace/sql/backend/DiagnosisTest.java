@@ -42,6 +42,7 @@ class DiagnosisTest {
         ERROR: null value in column "a" of relation "t" violates not-null constraint | db rejects a row: null value in column "a"
         Data too long for column 'a' at row 1 | db rejects a row: Data too long for column 'a'
         ERROR: a trigger refuses the value secret | writing to db fails
+        sql-a-0: a record could not be written: Connection reset | writing to its topics fails
         """)
     void theCauseOfAConnectorsErrorQuotesNoRow(String error, String cause) {
         assertThat(diagnosis.ofConnector(new LocalRest.Status("FAILED", error), false))
@@ -54,6 +55,17 @@ class DiagnosisTest {
         LocalRest.Status unassigned = new LocalRest.Status("UNASSIGNED", "");
         assertThat(diagnosis.ofConnector(unassigned, false)).isEmpty();
         assertThat(diagnosis.ofConnector(unassigned, true)).map(Problem::stuck).hasValue(true);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        RESTARTING | the coordinator is not available | its job is restarting after an error
+        WAITING | waits for millrace:sql | a node that runs its job is starting or stopping
+        """)
+    void aJobThatRecoversByItselfNeedsNoRestart(String state, String detail, String cause) {
+        Problem problem = diagnosis.ofJob(state, detail).orElseThrow();
+        assertThat(problem.cause()).isEqualTo(cause);
+        assertThat(problem.fix()).doesNotContain("millrace job restart");
     }
 
     @Test
