@@ -173,7 +173,7 @@ final class HealthMonitor implements AutoCloseable {
 
     /** Returns the objects that exist now, as the last round found them. */
     List<PipelineObject> objects() {
-        String reason = failure;
+        String reason = new NodeIsolation(resources.node).reason().orElse(failure);
         if (reason != null) {
             throw new IllegalStateException(reason);
         }

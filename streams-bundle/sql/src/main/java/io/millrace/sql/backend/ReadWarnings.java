@@ -67,10 +67,9 @@ final class ReadWarnings {
                                         ? entry.describe() + ": " + finding
                                         : "it or one of its inputs has stopped or lacks rows")
                                 .stream());
-        return resources
-                .tables
-                .find(topic)
-                .flatMap(table -> table.stopReason(relation))
+        return new NodeIsolation(resources.node)
+                .reason()
+                .or(() -> resources.tables.find(topic).flatMap(table -> table.stopReason(relation)))
                 .or(upstream::findFirst)
                 .map(reason -> relation + " may be stale or incomplete; " + reason);
     }

@@ -43,14 +43,18 @@ class SqlOfflineInputIT {
         Path data = directory.resolve("second");
         try (Millrace first = Millrace.start(directory.resolve("first"), "--set", listen);
                 Millrace second = Millrace.start(data, "--join", first.bootstrap());
-                Millrace _ = Millrace.start(directory.resolve("third"), "--join", first.bootstrap());
+                Millrace third = Millrace.start(directory.resolve("third"), "--join", first.bootstrap());
                 SqlConnection sql = SqlConnection.to(first, port)) {
             createView(first, first.bootstrap(), sql);
             second.kill();
             assertStuck(first, first.bootstrap(), sql);
-            try (Millrace _ = Millrace.startOn(second.kafkaPort(), data)) {
+            try (Millrace restarted = Millrace.startOn(second.kafkaPort(), data)) {
                 assertRecovered(first, sql);
+                // A graceful stop hands the partitions over, so the last node can still read them.
+                assertThat(third.terminate(SqlConnection.LIMIT)).isZero();
+                assertThat(restarted.terminate(SqlConnection.LIMIT)).isZero();
             }
+            assertStaleWithoutQuorum(first, sql);
         }
     }
 
@@ -120,6 +124,12 @@ class SqlOfflineInputIT {
         sql.await("TABLE paid", List.of("321"));
         PipelineObjects.of(node).awaitFresh("view paid");
         assertThat(sql.notices("TABLE paid")).isEmpty();
+    }
+
+    private static void assertStaleWithoutQuorum(Millrace node, SqlConnection sql) throws Exception {
+        PipelineObjects.of(node)
+                .await("view charged", view -> view.path("state").asText().equals("UNKNOWN"));
+        assertThat(sql.notices("TABLE fees")).contains("this node cannot reach the metadata quorum");
     }
 
     private static void pay(String bootstrap, int partition, int cents) throws Exception {
