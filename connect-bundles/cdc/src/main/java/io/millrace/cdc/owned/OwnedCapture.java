@@ -55,6 +55,7 @@ public final class OwnedCapture implements AutoCloseable {
     private final Set<String> snapshots;
     private final Map<String, String> routes;
     private final Map<String, Long> covered;
+    private final ReusedOffsets reusedOffsets;
     private final Boundaries boundaries = new Boundaries();
     private final Queue<Map.Entry<String, List<String>>> newFields = new ConcurrentLinkedQueue<>();
     // Of the polling thread.
@@ -76,6 +77,7 @@ public final class OwnedCapture implements AutoCloseable {
         this.snapshots = session.snapshots();
         this.routes = ColumnHeader.parse(session.settings().getOrDefault(CaptureOwner.ROUTES, ""));
         this.covered = session.snapshotPositions();
+        this.reusedOffsets = new ReusedOffsets(session.endOffsets());
         this.session = session;
         this.transactionTopic = transactionTopic(config);
         this.keyless = new KeylessTables(config.get("name"), session);
@@ -282,6 +284,9 @@ public final class OwnedCapture implements AutoCloseable {
     }
 
     public void committed(SourceRecord record, RecordMetadata metadata) {
+        if (metadata != null && reusedOffsets.isReused(metadata)) {
+            invalidate(metadata.topic());
+        }
         if (record.topic() != null) {
             boundaries.committed(metadata);
         }

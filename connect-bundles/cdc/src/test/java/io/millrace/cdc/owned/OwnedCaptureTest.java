@@ -38,7 +38,9 @@ class OwnedCaptureTest implements CaptureOwner.Session {
             .field("op", Schema.STRING_SCHEMA)
             .build();
     private static final long MARK = 20;
+    private static final Map<String, Long> ENDS = Map.of("orders", 7L, "payments", 9L);
 
+    private final List<String> invalid = new ArrayList<>();
     private final List<CaptureOwner.Boundary> reported = new ArrayList<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final OwnedCapture capture = new OwnedCapture(this, CONFIG, true);
@@ -110,6 +112,21 @@ class OwnedCaptureTest implements CaptureOwner.Session {
     }
 
     @Test
+    void aTopicWhoseOffsetsGoBackNeedsASnapshot() {
+        SourceRecord update = event("orders", "u", "false");
+        SourceRecord first = event("payments", "u", "false");
+        offsets.put("orders", ENDS.get("orders"));
+        commit(List.of(update, update, event("heartbeats", "u", "false")));
+        assertThat(invalid).isEmpty();
+        offsets.merge("orders", -1L, Long::sum);
+        commit(List.of(update, update, update));
+        assertThat(invalid).containsExactly("orders");
+        offsets.put("payments", ENDS.get("payments") - 1);
+        commit(List.of(first, first));
+        assertThat(invalid).containsExactly("orders", "payments");
+    }
+
+    @Test
     void aSnapshotSeesEarlierTransactionsAcrossTheWraparound() {
         KeylessTables.Visibility snapshot =
                 KeylessTables.Visibility.parse("4294967290:4294967302:4294967290,4294967300");
@@ -120,7 +137,15 @@ class OwnedCaptureTest implements CaptureOwner.Session {
     @Override
     public boolean committed(Map<String, Set<List<String>>> fields, CaptureOwner.Boundary boundary) {
         Optional.ofNullable(boundary).ifPresent(reported::add);
+        fields.keySet().stream()
+                .filter(topic -> fields.get(topic).contains(List.of("")))
+                .forEach(invalid::add);
         return false;
+    }
+
+    @Override
+    public Map<String, Long> endOffsets() {
+        return ENDS;
     }
 
     @Override

@@ -76,6 +76,11 @@ public interface CaptureOwner {
         /** Returns for each topic a position in the log that its table's last or coming snapshot follows. */
         Map<String, Long> snapshotPositions();
 
+        /** Returns where the topics of the tables end before the task's first record. */
+        default Map<String, Long> endOffsets() {
+            return Map.of();
+        }
+
         /** Returns a position after all earlier commits, which the stream will reach without further writes. */
         long mark();
 

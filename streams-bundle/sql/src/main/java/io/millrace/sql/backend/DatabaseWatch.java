@@ -124,6 +124,7 @@ final class DatabaseWatch implements AutoCloseable {
         }
         try (SourceServer server = database.asSource()) {
             configure(source, config, server, Map.of());
+            resources.truncatedTopics.requestSnapshots(source, server);
             if (source.isPaused()) {
                 watch.delay.missed();
             } else {

@@ -238,6 +238,11 @@ record Diagnosis(CatalogEntry entry, String database) {
                         + " and create it and its readers again");
     }
 
+    /** For the topic that a view or sink writes. */
+    Problem truncatedTopic(String topic) {
+        return new Problem(true, "topic " + topic + " has lost records", recreate());
+    }
+
     /** For a topic of the object that has lost rows. A new reader would lack them too, so the object comes first. */
     Optional<String> refill(String topic) {
         if (entry.isDatabaseSource()) {

@@ -121,6 +121,11 @@ record NodeEpochs(Resources resources) implements Epochs {
     }
 
     @Override
+    public boolean endsBefore(String topic, int partition, long offset) {
+        return reader(topic, partition).endsBefore(offset);
+    }
+
+    @Override
     public Iterator<Record> read(String topic) {
         List<Long> ends = ends(topic);
         Cancellation never = new Cancellation();

@@ -94,6 +94,7 @@ record ObjectStatus(
                                         found.stuck() || ofConnector.isPresent(), found.cause(), found.fix())),
                         resources.databases.problem(entry),
                         resources.offlinePartitions.problem(entry),
+                        resources.truncatedTopics.problem(entry),
                         ofJob,
                         ofConnector,
                         missingTopic(resources, entry),

@@ -51,6 +51,7 @@ final class Resources implements Host, AutoCloseable {
     final SourceTables tables = new SourceTables(this);
     final DeletedTopics deletedTopics = new DeletedTopics(this);
     final OfflinePartitions offlinePartitions = new OfflinePartitions(this);
+    final TruncatedTopics truncatedTopics = new TruncatedTopics(this);
     final Rebuilds rebuilds = new Rebuilds(this);
     final DatabaseWatch databases;
     final Indexes indexes;

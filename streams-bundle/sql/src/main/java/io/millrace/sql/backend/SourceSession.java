@@ -75,7 +75,7 @@ final class SourceSession implements CaptureOwner.Session {
                     + String.join("; ", resources.tables.stopped(source)));
         }
         for (String topic : captured.keySet()) {
-            SourceTable table = tables.get(topic);
+            SourceTable table = resources.truncatedTopics.repair(source, topic, tables.get(topic), cancellation);
             floors.put(topic, resources.epochs().ends(topic).getFirst());
             snapshotPositions.put(
                     topic,
@@ -168,6 +168,11 @@ final class SourceSession implements CaptureOwner.Session {
     @Override
     public Map<String, Long> snapshotPositions() {
         return snapshotPositions;
+    }
+
+    @Override
+    public synchronized Map<String, Long> endOffsets() {
+        return Map.copyOf(floors);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.millrace.sql.source.RowEvent;
 import io.millrace.sql.source.SourceTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -89,7 +90,27 @@ final class TopicRewrite implements AutoCloseable {
                 reader.settledOffset(cancellation));
     }
 
-    private void append(List<ProducerRecord<byte[], byte[]>> batch, long offset) {
+    /**
+     * Fills the topic up to the offset with empty records of aborted transactions. It does not wait for open transactions,
+     * because one whose marker was lost ends only with the connector's next commit.
+     */
+    void padTo(long offset) {
+        ProducerRecord<byte[], byte[]> empty = new ProducerRecord<>(topic, 0, null, null);
+        for (long end = reader.highWatermark(); end < offset; end = reader.highWatermark()) {
+            cancellation.check();
+            beginTransaction();
+            try {
+                List<Future<RecordMetadata>> sent =
+                        Exprs.map(Collections.nCopies((int) Math.min(offset - end, BATCH_ROWS), empty), producer::send);
+                producer.flush();
+                sent.forEach(Node::await);
+            } finally {
+                producer.abortTransaction();
+            }
+        }
+    }
+
+    private void beginTransaction() {
         if (producer == null) {
             producer = resources.node.producer(Map.of(
                     "transactional.id",
@@ -103,6 +124,10 @@ final class TopicRewrite implements AutoCloseable {
             producer.initTransactions();
         }
         producer.beginTransaction();
+    }
+
+    private void append(List<ProducerRecord<byte[], byte[]>> batch, long offset) {
+        beginTransaction();
         try {
             List<Future<RecordMetadata>> sent = Exprs.map(batch, producer::send);
             producer.flush();

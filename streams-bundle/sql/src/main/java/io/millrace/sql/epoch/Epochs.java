@@ -2,6 +2,7 @@ package io.millrace.sql.epoch;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.Record;
 
 /** What the tasks of views need of the epoch log and of the topics that it describes. Thread-safe. */
@@ -25,6 +26,19 @@ public interface Epochs {
 
     /** Returns the high watermarks. */
     List<Long> ends(String topic);
+
+    /** Whether the partition's log ends before the offset. */
+    boolean endsBefore(String topic, int partition, long offset);
+
+    /** Whether the topic lacks records of the last result that this revision of a view has written to it. */
+    default boolean hasLostResult(String topic, int revision) {
+        List<Long> ends = timeline()
+                .newest(id(topic))
+                .filter(result -> result.revision() == revision)
+                .map(EpochRecord.Result::ends)
+                .orElse(List.of());
+        return IntStream.range(0, ends.size()).anyMatch(partition -> endsBefore(topic, partition, ends.get(partition)));
+    }
 
     /** Reads all committed records. */
     Iterator<Record> read(String topic);

@@ -145,6 +145,16 @@ public final class Timeline {
         return Optional.ofNullable(history(topic).lastEntry()).map(Map.Entry::getValue);
     }
 
+    /** Returns where a root ended at the last epoch that it was part of; 0 if there is none. */
+    public synchronized long lastKnownEnd(String root) {
+        for (EpochRecord.Result result : history(root).descendingMap().values()) {
+            if (result.ends().getFirst() != EpochRecord.Commit.UNKNOWN) {
+                return result.ends().getFirst();
+            }
+        }
+        return 0;
+    }
+
     /** Returns where each of the roots ends now. */
     public synchronized Map<String, Long> ends(Collection<String> roots) {
         Map<String, Long> ends = new HashMap<>();

@@ -13,12 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The first stage of a transactional view: chooses the steps, and reads each input exactly to the end of each. */
 final class EpochFeed implements StepFeed {
 
     /** After this time, records of a table without an epoch get one. */
     private static final long REQUEST_MILLIS = 200;
+
+    /** After this time, an input that does not reach the target is checked for lost records. */
+    private static final long CHECK_MILLIS = 2_000;
 
     private final Epochs epochs;
     private final String resultKey;
@@ -37,6 +41,7 @@ final class EpochFeed implements StepFeed {
     private long requestedAt;
 
     private long requestedTick;
+    private long checkedAt;
 
     EpochFeed(Dataflow dataflow, List<ViewInput> inputs, Epochs epochs, String resultKey, Saved saved) {
         this.resultKey = resultKey;
@@ -95,10 +100,33 @@ final class EpochFeed implements StepFeed {
         for (; index < inputs.size(); index++) {
             ViewInput input = inputs.get(index);
             if (input.position() < end(target, index)) {
-                return input.processNext() ? Outcome.PROGRESS : Outcome.WAITING;
+                return input.processNext() ? Outcome.PROGRESS : skipLostEpoch(input, now);
             }
         }
         return complete(now);
+    }
+
+    /**
+     * A table that has lost unread records never reaches the target, so the step continues to an epoch after the loss. The
+     * source of a database's table fills the gap instead.
+     */
+    private Outcome skipLostEpoch(ViewInput input, long now) {
+        if (input.isDatabaseTable() || !input.isCaughtUp() || Math.abs(now - checkedAt) < CHECK_MILLIS) {
+            return Outcome.WAITING;
+        }
+        checkedAt = now;
+        if (!epochs.endsBefore(input.topic(), input.partition(), end(target, index))) {
+            return Outcome.WAITING;
+        }
+        epochs.requestEpoch(input.topic());
+        return aim(
+                () -> epochs.timeline()
+                        .latest(topics)
+                        .filter(latest -> latest.epoch() > target.epoch()
+                                && IntStream.range(0, inputs.size())
+                                        .allMatch(i -> end(latest, i)
+                                                >= Math.min(inputs.get(i).position(), end(target, i)))),
+                now);
     }
 
     /** Compaction or a snapshot beyond the target may have replaced a record before it. The step then continues to a later epoch. */
@@ -136,6 +164,7 @@ final class EpochFeed implements StepFeed {
             return Outcome.WAITING;
         }
         target = next.get();
+        checkedAt = now;
         open = true;
         index = 0;
         timelineChanged.set(true);

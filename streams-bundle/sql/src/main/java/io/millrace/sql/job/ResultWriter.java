@@ -14,6 +14,7 @@ import io.millrace.sql.state.State;
 import io.millrace.sql.type.Bytes;
 import io.millrace.sql.type.RowCodec;
 import io.millrace.streams.flow.Output;
+import io.millrace.streams.flow.UnrecoverableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,9 @@ final class ResultWriter {
     private static final int MAX_COMPARED_BYTES = 512;
     /** The epoch log may have lost the last result, or have a fenced task's after it. */
     private static final long REPEAT_MILLIS = 2_000;
+
+    /** A broker takes longer to restart. */
+    private static final long CHECK_MILLIS = 1_000;
 
     private static final int LOADED_AT_ONCE = 1_000;
 
@@ -90,6 +94,7 @@ final class ResultWriter {
     private boolean flushed;
     private EpochRecord last;
     private long offeredAt;
+    private long checkedAt;
 
     ResultWriter(ViewJob job, Output output, Epochs epochs, String resultKey, SpillBuffer changes, Saved saved) {
         this.job = job.name();
@@ -100,6 +105,7 @@ final class ResultWriter {
         this.epochs = epochs;
         this.resultKey = resultKey;
         this.changes = changes;
+        requireLastResult();
         this.written = lastOffsets();
         this.phase = saved.phase;
         this.snapshot = saved.snapshot;
@@ -110,6 +116,14 @@ final class ResultWriter {
         if ((phase == Phase.COLLECTING || phase == Phase.STANDBY) && !snapshot.equals(Snapshot.NONE)) {
             // The commit proves that no successor had written when the end offsets were read.
             announce();
+        }
+    }
+
+    /** Further records would take the offsets of the lost ones, and so hide the loss. */
+    private void requireLastResult() {
+        if (epochs.hasLostResult(format.topic(), dataflow.revisionNumber())) {
+            throw new UnrecoverableException(
+                    "topic " + format.topic() + " has lost records; drop the view or sink and create it again");
         }
     }
 
@@ -191,6 +205,10 @@ final class ResultWriter {
     }
 
     private void write(long now) {
+        if (Math.abs(now - checkedAt) > CHECK_MILLIS && changes.first() != null) {
+            requireLastResult();
+            checkedAt = now;
+        }
         long bytes = 0;
         for (int i = 0; i < MAX_ATOMIC_RECORDS && bytes < MAX_ATOMIC_BYTES && changes.first() != null; i++) {
             State.Entry change = changes.poll();

@@ -80,6 +80,19 @@ public final class PartitionReader {
         return log.endOffset(LogReader.Isolation.READ_COMMITTED);
     }
 
+    /** Whether the leader's log ends before the offset. A new leader's high watermark may lag, so that proves nothing. */
+    public boolean endsBefore(long offset) {
+        if (highWatermark() >= offset) {
+            return false;
+        }
+        try {
+            var _ = log.read(offset, 1, LogReader.Isolation.READ_UNCOMMITTED);
+            return false;
+        } catch (OffsetOutOfRangeException _) {
+            return log.startOffset() <= offset;
+        }
+    }
+
     /** Returns the next record before an offset, or null. It waits for open transactions before that offset. */
     public Record next(long end, Cancellation cancellation) {
         while (position < end) {
@@ -92,6 +105,8 @@ public final class PartitionReader {
                 cancellation.check();
                 if (position < end && await(WAIT)) {
                     read();
+                } else if (position < end && endsBefore(end)) {
+                    throw new SqlException(SqlState.IO_ERROR, "the topic has lost records; see 'millrace status'");
                 }
             } else if (head.offset() >= end) {
                 return null;

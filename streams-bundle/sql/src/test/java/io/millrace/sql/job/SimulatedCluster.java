@@ -486,6 +486,11 @@ final class SimulatedCluster implements Backend, Host, Epochs, AutoCloseable {
     }
 
     @Override
+    public boolean endsBefore(String topic, int partition, long offset) {
+        return ends(topic).get(partition) < offset;
+    }
+
+    @Override
     public Iterator<Record> read(String topic) {
         throw new UnsupportedOperationException("rebuilds are not simulated");
     }
