@@ -16,6 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Turns the errors of an object's job, connector and database into a cause and a fix. An error may quote a row, so only
@@ -241,6 +242,21 @@ record Diagnosis(CatalogEntry entry, String database) {
     /** For the topic that a view or sink writes. */
     Problem truncatedTopic(String topic) {
         return new Problem(true, "topic " + topic + " has lost records", recreate());
+    }
+
+    /** A source's next commit ends such a transaction, and a snapshot makes it write one. */
+    Problem hangingTransaction(TopicPartition partition, long offset) {
+        String fix = entry.dataflow() != null
+                ? recreate()
+                : Optional.of(entry)
+                        .filter(CatalogEntry::isDatabaseSource)
+                        .map(source -> SourceTables.members(source).get(partition.topic()))
+                        .map(table -> "run " + alter("REFRESH TABLE " + quoted(table)))
+                        .orElse("abort it with kafka-transactions, and create the readers again");
+        return new Problem(
+                true,
+                "the transaction at offset " + offset + " of partition " + partition + " does not end",
+                "if the partition has lost records, " + fix);
     }
 
     /** For a topic of the object that has lost rows. A new reader would lack them too, so the object comes first. */

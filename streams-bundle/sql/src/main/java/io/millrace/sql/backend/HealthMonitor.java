@@ -231,6 +231,7 @@ final class HealthMonitor implements AutoCloseable {
         history.forgetAllExcept(statuses.keySet());
         statements.forgetAllExcept(statuses.keySet());
         resources.databases.forgetAllExcept(catalog);
+        resources.hangingTransactions.forgetAllExcept(catalog);
     }
 
     /** Returns what is wrong with the object now. Asks its job and connector only if the last round found a problem. */

@@ -97,6 +97,7 @@ record ObjectStatus(
                         resources.truncatedTopics.problem(entry),
                         ofJob,
                         ofConnector,
+                        resources.hangingTransactions.problem(entry),
                         missingTopic(resources, entry),
                         ViewClock.problem(resources, entry).map(text -> Diagnosis.parse(false, text, "")))
                 .flatMap(Optional::stream)

@@ -52,6 +52,7 @@ final class Resources implements Host, AutoCloseable {
     final DeletedTopics deletedTopics = new DeletedTopics(this);
     final OfflinePartitions offlinePartitions = new OfflinePartitions(this);
     final TruncatedTopics truncatedTopics = new TruncatedTopics(this);
+    final HangingTransactions hangingTransactions = new HangingTransactions(this);
     final Rebuilds rebuilds = new Rebuilds(this);
     final DatabaseWatch databases;
     final Indexes indexes;

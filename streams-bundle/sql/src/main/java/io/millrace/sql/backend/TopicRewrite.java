@@ -33,6 +33,8 @@ final class TopicRewrite implements AutoCloseable {
     /** That of the connector. */
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
+    private static final Duration MARKER_TIMEOUT = Duration.ofSeconds(3);
+
     final LiveRows rows;
 
     private final Resources resources;
@@ -84,10 +86,15 @@ final class TopicRewrite implements AutoCloseable {
 
     /** A snapshot cannot replace rows without a key one by one. */
     void appendTruncate() {
+        // A marker on its way would take the expected offset. A lost one is replaced only by the snapshot's commit.
+        long written = reader.highWatermark();
+        if (written > 0) {
+            new PartitionReader(reader.log(), written - 1).await(MARKER_TIMEOUT);
+        }
         append(
                 List.of(new ProducerRecord<>(
                         topic, 0, null, Utils.utf8("{\"before\":null,\"after\":null,\"op\":\"t\"}"))),
-                reader.settledOffset(cancellation));
+                reader.highWatermark());
     }
 
     /**

@@ -9,8 +9,15 @@ import io.millrace.itest.support.OperatorActions;
 import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.SqlConnection;
 import io.millrace.testing.Suite;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,6 +84,57 @@ class SqlLostUnreadRecordsIT {
                 kafka.start();
                 assertExactOrFailed(shop, node, sql);
             }
+        }
+    }
+
+    @Test
+    @Tag(Suite.E2E)
+    void aLostTransactionMarkerIsRepairedOrReported() throws Exception {
+        Path data = directory.resolve("data");
+        Path logs = data.resolve("broker/logs");
+        try (SqlShop shop = new SqlShop(directory)) {
+            try (Millrace node = Millrace.start(data, "--set", listen);
+                    SqlConnection sql = SqlConnection.to(node, port)) {
+                createPausedReaders(shop, sql);
+                writeRecordsToLose(shop, sql);
+                shop.source.run("INSERT INTO visits VALUES (5), (5)");
+                sql.run("FLUSH");
+                assertThat(node.terminate(SqlConnection.LIMIT)).isZero();
+            }
+            cutAtMarker(logs.resolve("shop.public.visits-0"), 2);
+            cutAtMarker(logs.resolve("shop.public.orders-0"), 1);
+            cutAtMarker(logs.resolve("fees-0"), 1);
+            try (Millrace node = Millrace.start(data, "--set", listen);
+                    SqlConnection sql = SqlConnection.to(node, port)) {
+                PipelineObjects objects = PipelineObjects.of(node);
+                objects.awaitCause("table fees", "of partition fees-0 does not end");
+                String refresh = "ALTER SOURCE shop REFRESH TABLE orders";
+                assertThat(objects.awaitCause("source shop", "of partition shop.public.orders-0 does not end")
+                                .at("/problem/fix")
+                                .asText())
+                        .endsWith(refresh);
+                sql.run(refresh);
+                sql.run("ALTER MATERIALIZED VIEW total RESUME");
+                sql.await("TABLE total", shop.source.run(TOTAL));
+                objects.awaitFresh("source shop");
+            }
+        }
+    }
+
+    /** Truncates the partition before its nth marker from the end, so that it ends in an open transaction. */
+    private static void cutAtMarker(Path partition, int nth) throws Exception {
+        Path segment = partition.resolve("00000000000000000000.log");
+        List<Long> markers = new ArrayList<>();
+        long position = 0;
+        for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)))
+                .batches()) {
+            if (batch.isControlBatch()) {
+                markers.add(position);
+            }
+            position += batch.sizeInBytes();
+        }
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.truncate(markers.get(markers.size() - nth));
         }
     }
 
