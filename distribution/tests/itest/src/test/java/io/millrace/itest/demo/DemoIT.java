@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.itest.support.Millrace;
 import io.millrace.itest.support.PageExample;
+import io.millrace.itest.support.PipelineObjects;
 import io.millrace.itest.support.Result;
 import io.millrace.postgres.EmbeddedPostgres;
 import io.millrace.testing.Suite;
@@ -38,10 +39,12 @@ class DemoIT {
     private Path folder;
 
     @Test
-    void ordersAreCountedExactlyOnceAcrossKillNine() throws IOException, InterruptedException {
+    void ordersAreCountedExactlyOnceAcrossKillNine() throws Exception {
         Path data = folder.resolve("data");
         try (Millrace demo = Millrace.fork(data, "demo", "--seconds", "600", "--rate", "200")) {
             demo.await("orders to come back counted", LIMIT, () -> counted(demo) > 1_000);
+            // Objects are STARTING until the first health check.
+            PipelineObjects.of(demo).await("source demo", source -> source.path("state").asText().equals("RUNNING"));
             whatIsTypedBesideItWorks(demo);
             String stored = Millrace.commandWith(Map.of("MILLRACE_URL", demo.url()), LIMIT, "sql", "--json", "-c",
                     "SHOW CREATE SOURCE demo; SHOW CREATE MATERIALIZED VIEW order_stats; SHOW CREATE SINK demo_report").output();
