@@ -208,6 +208,8 @@ final class LogFiles {
         }
         old.forEach(Segment::detach);
         unlink(old.subList(1, old.size()));
+        // Otherwise a power failure could keep the truncation and restore the later segments, with a hole between them.
+        DurableFile.syncFolder(place.folder().path());
         return replaceEnd(old, Segment.cut(holding, offset, openSegments, indexIntervalBytes), offset);
     }
 

@@ -116,7 +116,9 @@ final class LogRecovery {
             }
             segments.add(segment);
             if (found == Found.CUT) {
+                // In this order: once the damage is gone, a start after another crash would accept the later segments.
                 dropAfter(segment, bases.subList(i + 1, bases.size()));
+                segment.truncateTo(segment.bytes());
                 break;
             } else if (next != Long.MAX_VALUE) {
                 lost.restore(segment, next, indexIntervalBytes);
@@ -144,7 +146,7 @@ final class LogRecovery {
         }
     }
 
-    /** Looks at what the last checkpoint does not cover, and cuts off what is not whole. */
+    /** Looks at what the last checkpoint does not cover, and finds where the segment must be truncated. */
     private Found recover(Segment segment, long nextBase, Known known) throws IOException {
         String wrong = null;
         int checkedFrom = -1;
@@ -213,7 +215,6 @@ final class LogRecovery {
         }
         LOG.warn("{}: {}; truncated from {} to {} bytes; offsets from {} on are lost unless the journal has them", folder.log(segment.baseOffset()),
                 wrong == null ? "the last batch is torn" : wrong, segment.fileBytes(), whole, segment.endOffset());
-        segment.truncateTo(whole);
         return Found.CUT;
     }
 
