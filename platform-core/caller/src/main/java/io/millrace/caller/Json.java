@@ -54,6 +54,8 @@ public final class Json {
             }
         } catch (JsonProcessingException e) {
             throw new HttpError(400, "the body is not valid JSON: " + e.getOriginalMessage());
+        } catch (NumberFormatException _) {
+            throw new HttpError(400, "the body has a number whose exponent is out of range");
         }
         throw new HttpError(400, "the body must be a JSON object");
     }

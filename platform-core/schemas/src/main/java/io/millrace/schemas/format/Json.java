@@ -86,6 +86,9 @@ public final class Json {
         } catch (IOException e) {
             String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             throw new InvalidDataException("invalid JSON: " + reason, e);
+        } catch (NumberFormatException e) {
+            // Jackson passes on BigDecimal's exception for an exponent that overflows an int.
+            throw new InvalidDataException("the exponent of a number is beyond " + MAX_EXPONENT, e);
         }
     }
 

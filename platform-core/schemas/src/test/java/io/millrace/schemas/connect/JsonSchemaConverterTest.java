@@ -54,6 +54,7 @@ class JsonSchemaConverterTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {'properties':{'a':{'type':'integer'}}} | {'a':1.5} | property a does not fit its type
         {'properties':{'a':{'type':'integer'}}} | {'a':1e999999999} | the exponent of 1E+999999999 is beyond 1000
+        {'properties':{'a':{'type':'number'}}} | {'a':-9e36854775808} | the exponent of a number is beyond 1000
         {'properties':{'a':{'type':'string'}},'required':['a']} | {} | property a must be present
         {'properties':{'next':{'$ref':'#'}}} | {} | property next is recursive
         {'$ref':'#'} | {} | is recursive

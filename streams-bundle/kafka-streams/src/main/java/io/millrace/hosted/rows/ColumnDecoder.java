@@ -135,7 +135,9 @@ final class ColumnDecoder {
 
     /** The converter writes a number with {@code decimal.format=NUMERIC}, and otherwise the unscaled value's bytes. */
     private static BigDecimal decimal(JsonParser in, int scale) throws IOException {
-        return in.currentToken().isNumeric() ? in.getDecimalValue() : new BigDecimal(unscaled(in), scale);
+        return in.currentToken().isNumeric()
+                ? (BigDecimal) ScalarType.DECIMAL.readNonNull(in)
+                : new BigDecimal(unscaled(in), scale);
     }
 
     private static BigInteger unscaled(JsonParser in) throws IOException {

@@ -146,6 +146,18 @@ class RowsTest {
     }
 
     @Test
+    void aDecimalWhoseExponentOverflowsNamesItsColumn() {
+        byte[] json = new String(Messages.bytes(struct("v", Decimal.schema(0), BigDecimal.ONE)), UTF_8)
+                .replace("\"AQ==\"", "1e99999999999")
+                .getBytes(UTF_8);
+        try (Serde<Amount> serde = Rows.sinkSerde(Amount.class)) {
+            assertThatThrownBy(() -> serde.deserializer().deserialize("t", json))
+                    .isInstanceOf(SerializationException.class)
+                    .hasMessageContainingAll("column v", "1e99999999999 does not fit");
+        }
+    }
+
+    @Test
     void aMissingColumnIsNamed() {
         assertThatThrownBy(() -> read(Count.class, struct("w", Schema.INT32_SCHEMA, 1), ""))
                 .hasMessageContaining("Count.v matches none of the columns [w]");
