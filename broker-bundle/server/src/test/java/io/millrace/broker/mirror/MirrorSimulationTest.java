@@ -11,6 +11,7 @@ import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,6 +52,14 @@ class MirrorSimulationTest {
         assertThat(events).containsExactly(expectedEvents.split(" ", -1));
     }
 
+    @Test
+    void theCopyKeepsAValueWhoseSuccessorTheSourceLostDuringAnOutage() {
+        Run run = new Run(new Random(1799120750), true, true, new TreeSet<>());
+        run.play();
+        assertThat(run.source.table()).doesNotContainKey("key-0");
+        assertThat(run.target.table().get("key-0")).isIn(run.committed);
+    }
+
     private static final class Run {
         private final Random random;
         private final boolean compacted;
@@ -59,6 +69,9 @@ class MirrorSimulationTest {
         private final ModelLog target = new ModelLog();
         /** Every record that the source has shown to a {@code read_committed} consumer. */
         private final Set<Row> committed = new HashSet<>();
+
+        /** Copied records that the source compacted away, before it lost their successors out of the mirror's sight. */
+        private final Set<Row> lostAtSource = new HashSet<>();
 
         private MirrorPartition stored = MirrorPartition.NEW;
         private PartitionCopy copy;
@@ -103,7 +116,9 @@ class MirrorSimulationTest {
             }
             assertThat(target.endOffset()).isEqualTo(source.endOffset());
             assertThat(target.open()).isEmpty();
-            assertThat(target.table()).isEqualTo(source.table());
+            Map<String, Row> copied = target.table();
+            copied.values().removeAll(lostAtSource);
+            assertThat(copied).isEqualTo(source.table());
             if (!compacted) {
                 assertThat(target.rows(Long.MAX_VALUE)).isEqualTo(source.rows(Long.MAX_VALUE));
             }
@@ -135,7 +150,18 @@ class MirrorSimulationTest {
                 source.truncateTo(offset);
                 wasTruncated = true;
                 disconnect();
+                if (compacted && source.endOffset() >= target.endOffset()) {
+                    target.rows(Long.MAX_VALUE).stream()
+                            .filter(row -> !source.holds(row) && hadSuccessorAfterEnd(row))
+                            .forEach(lostAtSource::add);
+                }
             }
+        }
+
+        private boolean hadSuccessorAfterEnd(Row row) {
+            return committed.stream()
+                    .anyMatch(later ->
+                            later.offset() >= source.endOffset() && later.key().equals(row.key()));
         }
 
         private void write() {
