@@ -4,10 +4,11 @@ package io.millrace.broker.replica;
  * The leader's view of one follower's progress. Immutable.
  *
  * @param nodeEpoch the registration epoch of its last fetch
+ * @param hasFetched whether its log is known not to diverge; until then its offsets are 0
  * @param caughtUpAt when it last had all of the leader's records, with the awaited ones on stable storage
  * @param goal what it must reach for {@code caughtUpAt} to advance
  */
-record FollowerProgress(long nodeEpoch, long appended, long journaled, long caughtUpAt, Goal goal) {
+record FollowerProgress(long nodeEpoch, boolean hasFetched, long appended, long journaled, long caughtUpAt, Goal goal) {
 
     static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -25,7 +26,7 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
 
     /** The progress before the first fetch. An ISR member counts as caught up, so that it has time to connect. */
     static FollowerProgress unknown(long nodeEpoch, boolean inSync, Goal now) {
-        return new FollowerProgress(nodeEpoch, 0, 0, inSync ? now.at : NEVER, now);
+        return new FollowerProgress(nodeEpoch, false, 0, 0, inSync ? now.at : NEVER, now);
     }
 
     /** @param now the leader's current position */
@@ -39,12 +40,13 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
         long furthest = same ? Math.max(appended, fetch.appended()) : fetch.appended();
         long stable = same ? Math.max(journaled, fetch.journaled()) : fetch.journaled();
         if (now.isReached(furthest, stable)) {
-            return new FollowerProgress(fetch.nodeEpoch(), furthest, stable, now.at, now);
+            return new FollowerProgress(fetch.nodeEpoch(), true, furthest, stable, now.at, now);
         }
         long before = same ? caughtUpAt : NEVER;
         boolean reached = same && goal.isReached(furthest, stable);
         return new FollowerProgress(
                 fetch.nodeEpoch(),
+                true,
                 furthest,
                 stable,
                 reached ? Math.max(before, goal.at) : before,
@@ -54,7 +56,7 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
     /** A follower reports nothing while nothing is written, so its lag begins with the first record that it lacks. */
     FollowerProgress beforeAppend(Goal now) {
         return now.isReached(appended, journaled)
-                ? new FollowerProgress(nodeEpoch, appended, journaled, now.at, now)
+                ? new FollowerProgress(nodeEpoch, hasFetched, appended, journaled, now.at, now)
                 : this;
     }
 

@@ -302,10 +302,12 @@ public final class LeaderState {
 
     /**
      * A follower joins the ISR only with all records that were committed or read. That includes those of previous
-     * leaders, whose last high watermark this leader may not know.
+     * leaders, whose last high watermark this leader may not know. It must have fetched even if this log is empty,
+     * because it may have records that it has yet to truncate.
      */
     private boolean mayJoinIsr(int replica, FollowerProgress progress) {
-        return assigned.nodes().isLive(replica, progress.nodeEpoch())
+        return progress.hasFetched()
+                && assigned.nodes().isLive(replica, progress.nodeEpoch())
                 && progress.appended() >= Math.max(highWatermark, epochStartOffset)
                 && progress.journaled() >= Math.max(committed, epochStartOffset);
     }

@@ -57,6 +57,14 @@ class LeaderStateTest {
     }
 
     @Test
+    void aLeaderWithAnEmptyLogAdmitsOnlyFollowersThatHaveFetched() {
+        LeaderState leader = new LeaderState(1, inSync(0, 1), 0, 0, 0, MAX_LAG_MS, 0);
+        assertThat(leader.proposeIsrChange(1)).isEmpty();
+        fetched(leader, 3, 0, 0, 2);
+        assertThat(leader.proposeIsrChange(2).orElseThrow().isr()).containsOnlyKeys(1, 3);
+    }
+
+    @Test
     void aDeletionCompletesWhenTheWholeIsrHasDeleted() {
         LeaderState leader = leader(inSync(0, 1, 2, 3));
         leader.awaitDeleted(4, results::add);
