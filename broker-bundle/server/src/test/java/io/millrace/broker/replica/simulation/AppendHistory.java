@@ -1,10 +1,13 @@
 package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.metadata.PartitionState;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Everything that was ever appended to one partition, on any node. */
 final class AppendHistory {
@@ -12,6 +15,8 @@ final class AppendHistory {
     private record End(int leaderEpoch, long nextOffset) {}
 
     private final Map<End, AppendedBatch> batches = new HashMap<>();
+    /** The replicas that have been in the ISR since the last unclean election. */
+    private final Set<Integer> followed = new HashSet<>();
     /** The last batch that was acknowledged; null if there is none. */
     private AppendedBatch acknowledged;
 
@@ -53,6 +58,23 @@ final class AppendHistory {
         uncleanElections += leaderEpoch > uncleanEpoch ? 1 : 0;
         uncleanEpoch = leaderEpoch;
         acknowledged = null;
+    }
+
+    /**
+     * After an unclean election, the controller's recovery may choose a longer log that has never followed that leader.
+     * This counts as another unclean election, but must keep what is acknowledged.
+     */
+    void observe(PartitionState state) {
+        if (uncleanElections == 0) {
+            return;
+        }
+        if (state.leaderEpoch() <= uncleanEpoch) {
+            followed.clear();
+        } else if (state.hasLeader() && !followed.contains(state.leader())) {
+            uncleanElections++;
+        }
+        followed.addAll(state.isr());
+        followed.addAll(state.elr());
     }
 
     int uncleanElections() {

@@ -96,6 +96,7 @@ final class RealLogs implements DataPlane {
 
     /** Each has the acknowledged records on stable storage, and is audited when it becomes eligible. */
     private void checkEligibleReplicas(int partition) {
+        history(partition).observe(cluster.state(partition));
         long acknowledged = history(partition)
                 .lastAcknowledged()
                 .map(batch -> batch.nextOffset)
