@@ -1,6 +1,7 @@
 package io.millrace.broker.replica;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.log.follow.LeaderBatches;
 import io.millrace.broker.log.follow.LogState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -116,6 +117,7 @@ final class FollowerReplica {
                 awaited = journal;
                 if (records.hasRemaining()) {
                     requireTombstones(MemoryRecords.readableRecords(records));
+                    restartIfWithinBatch(MemoryRecords.readableRecords(records), startOffset);
                     log.appendAsReplica(MemoryRecords.readableRecords(records), journal);
                 }
                 // Until its own metadata says that it is tiered, the log would delete its state with the records.
@@ -150,6 +152,16 @@ final class FollowerReplica {
         Optional<LogState> loaded = bootstrap.poll(offset);
         loaded.ifPresent(log.replica()::restartWith);
         return loaded.isPresent();
+    }
+
+    /**
+     * The leader knows no epochs before its log start offset, so a log that diverges there is truncated only to that
+     * offset. If DeleteRecords has put it inside a batch, that batch replaces this log, all of which is deleted anyway.
+     */
+    private void restartIfWithinBatch(MemoryRecords next, long leaderStart) {
+        if (log.endOffset() == leaderStart) {
+            LeaderBatches.startWithin(next, leaderStart).ifPresent(log::restartAt);
+        }
     }
 
     private void requireTombstones(MemoryRecords next) {

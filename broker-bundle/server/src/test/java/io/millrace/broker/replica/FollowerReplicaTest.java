@@ -52,6 +52,29 @@ class FollowerReplicaTest {
         }
     }
 
+    @Test
+    void aDivergedLogIsReplacedIfTheLeadersLogStartsInsideABatch() {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = store.create(new TopicPartition("orders", 0), ID.topic(), LogConfig.of(Map.of()), 0);
+            SimpleRecord record = new SimpleRecord(new byte[1]);
+            for (int i = 0; i < 3; i++) {
+                log.append(MemoryRecords.withRecords(Compression.NONE, record), Origin.CLIENT, 0, false);
+            }
+            log.follow(0);
+            FollowerReplica follower = new FollowerReplica(ID, log, 1, 0, new Bootstrap(ID, 1, null, () -> {}));
+            diverge(follower, 2);
+
+            MemoryRecords offsets1To3 = MemoryRecords.withRecords(1, Compression.NONE, 1, record, record, record);
+            FetchResult result = new FetchResult(2, 4, 0, null);
+            follower.apply(
+                    new ReplicateRequest.Part(ID, follower.progress().position(), result, offsets1To3.sizeInBytes()),
+                    offsets1To3.buffer());
+
+            assertThat(log.startOffset()).isEqualTo(2);
+            assertThat(follower.progress().position()).isEqualTo(new FetchPosition(1, 4, 1));
+        }
+    }
+
     private static void diverge(FollowerReplica follower, long offset) {
         FetchResult result = new FetchResult(0, 0, 0, new EpochEnd(0, offset));
         follower.apply(
