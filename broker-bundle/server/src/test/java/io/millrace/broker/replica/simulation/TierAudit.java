@@ -184,16 +184,20 @@ final class TierAudit {
             return;
         }
         String replica = machine + ", with " + RealStorage.summary(log) + ",";
-        for (AppendedBatch batch = last; batch != null; batch = batch.previous) {
+        // An unclean leader may continue at a log start offset that was inside a batch.
+        long end = log.endOffset();
+        for (AppendedBatch batch = last; batch != null; end = batch.baseOffset, batch = batch.previous) {
             long offset = Math.max(batch.baseOffset, history().deletedBefore());
-            if (offset >= batch.nextOffset || mayBeDeleted(batch, offset)) {
+            if (offset >= Math.min(end, batch.nextOffset) || mayBeDeleted(batch, offset)) {
                 break;
             }
             if (offset < log.startOffset() && !everRecorded.contains(batch)) {
                 throw violation(replica + " lacks " + batch + ", which no manifest has recorded");
             }
-            if (mayLead
-                    && (offset < manifest.startOffset() || (offset < log.startOffset() && !recorded.contains(batch)))) {
+            // An unclean leader appends before it has cut the manifest back, after which this check runs again.
+            boolean isHidden = offset < manifest.startOffset()
+                    && (history().uncleanElections() == 0 || batch.leaderEpoch <= manifest.leaderEpoch());
+            if (mayLead && (isHidden || (offset < log.startOffset() && !recorded.contains(batch)))) {
                 throw violation(replica + " may lead, but neither tier has " + batch);
             }
             if (mayLead && log.epochAt(offset) != batch.leaderEpoch) {
