@@ -205,6 +205,9 @@ final class HostedReplicas implements ReplicaRoles {
         if (state.isr().contains(self)) {
             upToDate.add(id);
             log.replica().repaired();
+        } else if (state.adding().contains(self) && upToDate.remove(id)) {
+            // This node may have missed its removal, and no leader keeps tombstones for a node that is not a replica.
+            copiedFrom.remove(id);
         }
         if (ReplicaRepair.isDamaged(log) && state.presumedComplete().contains(self)) {
             workers.onDamage();

@@ -72,6 +72,15 @@ class HostedReplicasTest {
     }
 
     @Test
+    void aReplicaThatHasMissedItsRemovalStartsOverWhenItIsAddedAgain() {
+        follow(1, ALL);
+        receive(0);
+        state = new PartitionState(ALL, List.of(3), List.of(), OTHERS, List.of(), 1, state.leaderEpoch() + 1, 9);
+        follow(1, OTHERS);
+        assertThatThrownBy(() -> receive(5)).hasMessageContaining("copied again from the start");
+    }
+
+    @Test
     void aRepairStartsOverIfAnotherLeaderMayHaveRemovedItsTombstones() {
         follow(1, ALL);
         receive(0);
