@@ -1,6 +1,7 @@
 package io.millrace.broker.log;
 
 import io.millrace.broker.log.file.DurableFile;
+import io.millrace.broker.log.follow.LeaderBatches;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.concurrent.ThreadLocalRandom;
@@ -84,7 +85,7 @@ final class LogTail {
      * @param first of the batches' offsets
      */
     void follow(MemoryRecords records, long first, long next, long maxTimestamp, int leaderEpoch, LogLimits limit, long now) throws IOException {
-        if (first > offsets.end() && !hasGaps) {
+        if (!hasGaps && LeaderBatches.hasGap(records, offsets.end())) {
             // A start would take it for damage.
             PartitionFolder folder = place.folder();
             if (!folder.hasGaps()) {

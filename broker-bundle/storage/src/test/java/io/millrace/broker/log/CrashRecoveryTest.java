@@ -6,6 +6,7 @@ import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.journal.Journal;
 import io.millrace.testing.disk.SimulatedDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +114,20 @@ class CrashRecoveryTest {
             assertThat(log.endOffset()).isOne();
             clock.step(-11 * DAY);
         }
+    }
+
+    @Test
+    void aFollowerKeepsItsLastBatchAfterAGapWithinOneFetch() {
+        ByteBuffer fetched = ByteBuffer.allocate(1024);
+        for (long offset : List.of(0L, 5L)) {
+            SimpleRecord record = new SimpleRecord(clock.millis(), Utils.utf8("value"));
+            fetched.put(MemoryRecords.withRecords(offset, Compression.NONE, 0, record)
+                    .buffer());
+        }
+        log.appendAsReplica(MemoryRecords.readableRecords(fetched.flip()), false);
+        log.flush().sync();
+        restart();
+        assertThat(LogFixture.values(log)).containsOnlyKeys(0L, 5L);
     }
 
     @Test

@@ -85,6 +85,18 @@ public record LeaderBatches(
         return OptionalLong.empty();
     }
 
+    /** Returns whether offsets are missing between the log end offset and the first batch, or between two batches. */
+    public static boolean hasGap(MemoryRecords records, long end) {
+        long expected = end;
+        for (RecordBatch batch : records.batches()) {
+            if (batch.baseOffset() > expected) {
+                return true;
+            }
+            expected = batch.nextOffset();
+        }
+        return false;
+    }
+
     private static void check(TopicPartition partition, RecordBatch batch, long next, int epoch) {
         if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
             throw new InvalidRecordException(partition + ": the leader sent a batch with magic " + batch.magic()
