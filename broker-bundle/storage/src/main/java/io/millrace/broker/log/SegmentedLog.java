@@ -107,7 +107,8 @@ final class SegmentedLog implements PartitionLog {
         replay.restore(snapshots, found, known.trustedUntil(), replica::markDamaged);
         if (found > 0) {
             // Of a log that the disk lost they stay: the next epoch is none that anybody has seen.
-            epochs.truncateTo(found);
+            // A log whose records have all expired keeps its last epoch, by which an election compares it.
+            epochs.truncateTo(Math.max(known.startOffset(), segments.first().baseOffset()) == found ? found + 1 : found);
         }
         segments.all().forEach(segment -> segment.aborted().suspect(new MarkersInLog(partition, segments, segment)));
         for (Segment segment : segments.from(known.clean() ? found : Math.max(0, known.recoveryPoint() - 1))) {
