@@ -28,6 +28,7 @@ final class Cleaning {
     private final OffsetMap latest;
     private final SegmentBatches batches;
     private final Pace pace;
+    private final RequiredBatches required;
     private final BufferSupplier decompression = BufferSupplier.create();
     private ByteBuffer output;
     private long bytesRead;
@@ -41,6 +42,7 @@ final class Cleaning {
         this.latest = latest;
         this.batches = batches;
         this.pace = pace;
+        this.required = new RequiredBatches(log.settledOffset(), log.lastRecordsOfProducers());
         this.output = ByteBuffer.allocate(batches.capacity());
     }
 
@@ -111,6 +113,7 @@ final class Cleaning {
                     if (!transactions.pass(batch) && !batch.isControlBatch() && !note(batch)) {
                         return;
                     }
+                    required.onIndexed(batch);
                     if (batch.lastOffset() >= range.firstDirty()) {
                         latest.advance(batch.lastOffset());
                     }
@@ -146,7 +149,7 @@ final class Cleaning {
             for (int i = 0; i < group.size(); i++) {
                 CleanableSegment segment = group.get(i);
                 transactions.expect(log.abortedTransactions(segment.baseOffset(), ends.get(i)));
-                RecordRetention retention = new RecordRetention(now, policy.deleteRetentionMs(), latest, transactions, log.lastRecordsOfProducers(), until,
+                RecordRetention retention = new RecordRetention(now, policy.deleteRetentionMs(), latest, transactions, required, until,
                         log.retainsTombstones(), bytesLeft);
                 bytesLeft -= segment.bytes();
                 size += clean(segment, cleaned, retention);

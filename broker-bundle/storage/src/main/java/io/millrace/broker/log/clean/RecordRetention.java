@@ -1,21 +1,19 @@
 package io.millrace.broker.log.clean;
 
-import io.millrace.broker.log.clean.CleanableLog.LastRecord;
-import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Which records and batches outlive a cleaning. Of each key the last record stays; a tombstone and a marker without data stay for
- * {@code delete.retention.ms} from the cleaning that met them first, which writes the time of their end into their batch (KIP-534). A producer's
- * last batch stays, if need be empty, so that its sequence and epoch are found in the log. Decides only; no clock, no I/O.
+ * {@code delete.retention.ms} from the cleaning that met them first, which writes the time of their end into their batch (KIP-534). The
+ * {@link RequiredBatches} stay, if need be empty. Decides only; no clock, no I/O.
  */
 final class RecordRetention extends RecordFilter {
 
     private final OffsetMap latest;
     private final CleanedTransactions transactions;
-    private final Map<Long, LastRecord> producers;
+    private final RequiredBatches required;
     private final long until;
     private final boolean retainsTombstones;
     private long bytesLeftInGroup;
@@ -26,12 +24,12 @@ final class RecordRetention extends RecordFilter {
      * @param bytesLeftInGroup from the first batch to be checked to the end of the segments that become one. Their last batch stays, if need be empty:
      *     recovery takes a missing end for lost and restores it from the journal, and it finishes an interrupted swap up to that batch
      */
-    RecordRetention(long now, long deleteRetentionMs, OffsetMap latest, CleanedTransactions transactions, Map<Long, LastRecord> producers, long until,
+    RecordRetention(long now, long deleteRetentionMs, OffsetMap latest, CleanedTransactions transactions, RequiredBatches required, long until,
             boolean retainsTombstones, long bytesLeftInGroup) {
         super(now, deleteRetentionMs);
         this.latest = latest;
         this.transactions = transactions;
-        this.producers = producers;
+        this.required = required;
         this.until = until;
         this.retainsTombstones = retainsTombstones;
         this.bytesLeftInGroup = bytesLeftInGroup;
@@ -44,7 +42,7 @@ final class RecordRetention extends RecordFilter {
         batchGoes = needless && (!batch.isControlBatch() || isOver(batch));
         BatchRetention retention;
         bytesLeftInGroup -= batch.sizeInBytes();
-        if (isLastOfProducer(batch) || batch.nextOffset() == until || bytesLeftInGroup == 0) {
+        if (required.pass(batch) || batch.nextOffset() == until || bytesLeftInGroup == 0) {
             retention = BatchRetention.RETAIN_EMPTY;
         } else {
             retention = batchGoes ? BatchRetention.DELETE : BatchRetention.DELETE_EMPTY;
@@ -54,14 +52,6 @@ final class RecordRetention extends RecordFilter {
 
     private boolean isOver(RecordBatch batch) {
         return !retainsTombstones && batch.deleteHorizonMs().isPresent() && batch.deleteHorizonMs().getAsLong() <= currentTime;
-    }
-
-    private boolean isLastOfProducer(RecordBatch batch) {
-        LastRecord last = batch.hasProducerId() ? producers.get(batch.producerId()) : null;
-        if (last == null) {
-            return false;
-        }
-        return last.dataOffset() >= 0 ? batch.lastOffset() == last.dataOffset() : batch.isControlBatch() && batch.producerEpoch() == last.producerEpoch();
     }
 
     @Override
