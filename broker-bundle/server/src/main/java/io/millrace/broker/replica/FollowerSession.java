@@ -46,15 +46,27 @@ final class FollowerSession {
         }
     }
 
-    private static EpochEnd diverging(PartitionLog log, FetchPosition position) {
+    static EpochEnd diverging(PartitionLog log, FetchPosition position) {
         if (position.lastEpoch() < 0) {
             // An empty log that starts after the leader's log end offset, as after an unclean leader election.
             return position.offset() > log.endOffset() ? new EpochEnd(log.leaderEpoch(), log.endOffset()) : null;
         }
-        PartitionLog.EpochEnd end = log.endOfEpoch(position.lastEpoch());
-        return EpochEnd.diverging(
-                        new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset())
+        return EpochEnd.diverging(endOfEpoch(log, position.lastEpoch()), position.lastEpoch(), position.offset())
                 .orElse(null);
+    }
+
+    /**
+     * A log that was copied from a compacted one can start with a gap of unknown leader epochs. An earlier epoch may
+     * have ended anywhere in it, so a follower must not keep what it has there.
+     */
+    private static EpochEnd endOfEpoch(PartitionLog log, int epoch) {
+        PartitionLog.EpochEnd end = log.endOfEpoch(epoch);
+        long start = log.startOffset();
+        boolean endsInGap = epoch < log.leaderEpoch()
+                && end.endOffset() > start
+                && log.epochAt(end.endOffset() - 1) < 0
+                && log.read(start, 1, end.endOffset(), true).sizeInBytes() == 0;
+        return new EpochEnd(end.leaderEpoch(), endsInGap ? start : end.endOffset());
     }
 
     /**
