@@ -10,7 +10,6 @@ import io.millrace.broker.metadata.TopicImage;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,11 +69,9 @@ final class HostedReplicas implements ReplicaRoles {
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
 
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
-    /** Logs that this process has found in sync, and has not truncated for a repair since. */
-    private final Set<PartitionId> upToDate = new HashSet<>();
     /**
-     * The leader from which a log has all its records. That one keeps their tombstones; another may have removed them
-     * before the copy began.
+     * The leader from which a log that is not yet in sync has all its records. That one keeps their tombstones; another
+     * may have removed them before the copy began, or before it learned that this replica is out of sync.
      */
     private final Map<PartitionId, Integer> copiedFrom = new HashMap<>();
 
@@ -148,7 +145,7 @@ final class HostedReplicas implements ReplicaRoles {
         endLeadership(id);
         FollowerReplica previous = followerReplicas.get(id);
         if (previous != null && previous.leaderEpoch() == state.leaderEpoch() && state.hasLeader()) {
-            if (upToDate.contains(id)) {
+            if (state.isr().contains(self)) {
                 previous.setMayMissTombstones(false);
             }
             return;
@@ -168,14 +165,11 @@ final class HostedReplicas implements ReplicaRoles {
                     () -> log.isOnline() && log.storedOffset() == log.endOffset()
                             ? LogDescription.of(log, state.leaderEpoch(), known)
                             : null);
-        } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
+        } else if (state.presumedComplete().contains(self) || truncateDamage(log)) {
             Bootstrap bootstrap = new Bootstrap(id, state.leaderEpoch(), remote, () -> workers.acknowledge(id));
             FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log), bootstrap);
-            if (log.endOffset() == log.startOffset()) {
-                copiedFrom.put(id, state.leader());
-            } else if (!Objects.equals(copiedFrom.get(id), state.leader())) {
-                copiedFrom.remove(id);
-                next.setMayMissTombstones(!upToDate.contains(id) && mayHaveMissedTombstones(log));
+            if (!state.isr().contains(self)) {
+                next.setMayMissTombstones(mayMissTombstones(id, log, state.leader()));
             }
             followerReplicas.put(id, next);
             workers.startFollowing(next, state.leader());
@@ -203,11 +197,8 @@ final class HostedReplicas implements ReplicaRoles {
                         .anyMatch(node -> !state.isr().contains(node)
                                 && image.nodes().node(node).isPresent()));
         if (state.isr().contains(self)) {
-            upToDate.add(id);
-            log.replica().repaired();
-        } else if (state.adding().contains(self) && upToDate.remove(id)) {
-            // This node may have missed its removal, and no leader keeps tombstones for a node that is not a replica.
             copiedFrom.remove(id);
+            log.replica().repaired();
         }
         if (ReplicaRepair.isDamaged(log) && state.presumedComplete().contains(self)) {
             workers.onDamage();
@@ -228,11 +219,10 @@ final class HostedReplicas implements ReplicaRoles {
      *
      * @return false if the log cannot follow now
      */
-    private boolean truncateDamage(PartitionId id, PartitionLog log) {
+    private boolean truncateDamage(PartitionLog log) {
         try {
             if (ReplicaRepair.isDamaged(log)) {
                 log.replica().truncateDamage();
-                upToDate.remove(id);
             }
             if (log.config().tiered() && log.replica().lacksState()) {
                 // After a repair, or a crash while it was emptied. From offset 0 it restarts with the state.
@@ -249,7 +239,15 @@ final class HostedReplicas implements ReplicaRoles {
         }
     }
 
-    private boolean mayHaveMissedTombstones(PartitionLog log) {
+    /** Called when a replica that is out of sync starts to follow that leader. */
+    private boolean mayMissTombstones(PartitionId id, PartitionLog log, int leader) {
+        if (log.endOffset() == log.startOffset()) {
+            copiedFrom.put(id, leader);
+        }
+        if (Objects.equals(copiedFrom.get(id), leader)) {
+            return false;
+        }
+        copiedFrom.remove(id);
         if (!log.config().compacted()) {
             return false;
         }
@@ -284,7 +282,6 @@ final class HostedReplicas implements ReplicaRoles {
             logs.remove(id);
             replicated.remove(id);
             offline.remove(id);
-            upToDate.remove(id);
             copiedFrom.remove(id);
         }
     }

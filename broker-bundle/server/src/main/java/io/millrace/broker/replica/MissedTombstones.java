@@ -5,8 +5,9 @@ import org.apache.kafka.common.record.internal.Records;
 
 /**
  * Whether a compacted replica may have missed tombstones. Compaction keeps them while a replica is out of sync, but not
- * for one that was in sync and is later restored from a backup, or that returns after it was unregistered. Such a
- * replica would keep deleted keys, so it has to be copied again from the start.
+ * for one that was in sync and is later restored from a backup, or that returns after it was unregistered. Nor does a
+ * follower whose metadata lags, and it may lead next. Such a replica would keep deleted keys, so it has to be copied
+ * again from the start.
  */
 final class MissedTombstones {
 

@@ -63,12 +63,21 @@ class HostedReplicasTest {
     }
 
     @Test
-    void aReplicaThatWasInSyncContinuesWithAnyLeader() {
+    void aReplicaThatIsInSyncContinuesWithAnyLeader() {
+        follow(1, ALL);
+        receive(0);
+        follow(2, ALL);
+        receive(5);
+        assertThat(log.endOffset()).isEqualTo(6);
+    }
+
+    @Test
+    void aReplicaThatHasLeftTheIsrStartsOverIfTheNewLeaderHasCompactedWhatItLacks() {
         follow(1, ALL);
         receive(0);
         follow(2, OTHERS);
-        receive(5);
-        assertThat(log.endOffset()).isEqualTo(6);
+        receive(1);
+        assertThatThrownBy(() -> receive(5)).hasMessageContaining("copied again from the start");
     }
 
     @Test
