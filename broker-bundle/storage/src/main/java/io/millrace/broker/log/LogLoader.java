@@ -1,5 +1,6 @@
 package io.millrace.broker.log;
 
+import io.millrace.broker.log.file.DurableFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,6 +126,10 @@ final class LogLoader {
             return;
         }
         try {
+            if (!content.recoveryPoints().containsKey(partition)) {
+                // Its creation may have been interrupted. Once the checkpoint lists it, a missing log counts as lost.
+                DurableFile.syncFolder(files.path());
+            }
             SegmentedLog log = maker.make(dir, files, partition, topicId);
             log.open(content.known(partition, files));
             dir.found(log);
