@@ -84,6 +84,9 @@ record CompactedLog(SegmentedLog log) implements CleanableLog {
 
     @Override
     public long settledOffset() {
+        if (log.replica().mayHaveUncommittedMarkers()) {
+            return log.startOffset();
+        }
         return Math.min(log.lastStableOffset(), log.flush().durableOffset());
     }
 

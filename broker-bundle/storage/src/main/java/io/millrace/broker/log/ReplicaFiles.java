@@ -31,6 +31,9 @@ final class ReplicaFiles implements ReplicaStorage {
     private final AtomicLong corruptFrom = new AtomicLong(INTACT);
 
     private volatile long checkpointed;
+    /** The log end offset when the producers were last restored, at the start or after a truncation. */
+    private volatile long producersRestoredAt;
+
     private volatile boolean retainsTombstones;
     private volatile Runnable damageListener = () -> {};
     /** Where the log ended before a repair; -1 if no segments are kept. An earlier process may have left some. */
@@ -50,6 +53,7 @@ final class ReplicaFiles implements ReplicaStorage {
     void opened(boolean created) {
         long stored = created ? 0 : log.dir().highWatermarks().stored(log.topicPartition());
         checkpointed = Math.min(stored, log.endOffset());
+        producersRestoredAt = log.endOffset();
         repairingUntil = created ? -1 : 0;
     }
 
@@ -70,6 +74,7 @@ final class ReplicaFiles implements ReplicaStorage {
     /** Called before a truncation. The log's own high watermark is already lower. */
     void lowerHighWatermark(long offset) {
         checkpointed = Math.min(checkpointed, offset);
+        producersRestoredAt = Math.min(offset, log.endOffset());
         try {
             if (log.dir().highWatermarks().stored(log.topicPartition()) > offset) {
                 log.dir().highWatermarks().lower();
@@ -77,6 +82,14 @@ final class ReplicaFiles implements ReplicaStorage {
         } catch (IOException e) {
             throw new KafkaStorageException(log.topicPartition() + ": cannot lower its stored high watermark: " + e, e);
         }
+    }
+
+    /**
+     * Whether the last stable offset may have passed a transaction whose marker is not committed. A producer snapshot
+     * counts a transaction as ended as soon as its marker is in the log.
+     */
+    boolean mayHaveUncommittedMarkers() {
+        return log.highWatermark() < Math.min(producersRestoredAt, log.endOffset());
     }
 
     /** Part of each checkpoint. Returns whether it wrote the file. */
