@@ -13,6 +13,7 @@ import io.millrace.broker.request.LeaderHint;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -153,15 +154,16 @@ final class FetchedPartition implements Runnable {
      * @param left      bytes the response may still take
      * @param first     whether it has none yet: then one batch is read even if it is larger
      * @param committed whether to stop at the last stable offset
+     * @param version   the request's
      * @return bytes found
      */
-    int read(int left, boolean first, boolean committed) {
+    int read(int left, boolean first, boolean committed, short version) {
         missing = null;
         if (release != null) {
             release.run();
             release = null;
         }
-        int bytes = look(left, first, committed);
+        int bytes = look(left, first, committed, version);
         // After the read: a former leader may have truncated its log, and the consumer would take its offset for out of range.
         if (refused == null && !isStillLed.getAsBoolean()) {
             found = failure(new NotLeaderOrFollowerException(partition + ": the leader or the leader epoch has changed"));
@@ -173,12 +175,12 @@ final class FetchedPartition implements Runnable {
         return bytes;
     }
 
-    private int look(int left, boolean first, boolean committed) {
+    private int look(int left, boolean first, boolean committed, short version) {
         try {
             if (refused != null) {
                 throw refused;
             }
-            return readLog(left, first, committed);
+            return readLog(left, first, committed, version);
         } catch (RemoteReadException notAtHand) {
             missing = notAtHand;
             if (!notAtHand.isLoading()) {
@@ -198,7 +200,7 @@ final class FetchedPartition implements Runnable {
         }
     }
 
-    private int readLog(int left, boolean first, boolean committed) {
+    private int readLog(int left, boolean first, boolean committed, short version) {
         long offset = asked.fetchOffset();
         long stable = log.lastStableOffset();
         long high = log.highWatermark();
@@ -231,12 +233,10 @@ final class FetchedPartition implements Runnable {
         if (offset >= limit || most <= 0 && !first) {
             return 0;
         }
-        if (!committed) {
-            found.setRecords(log.read(offset, Math.max(0, most), limit, first));
-        } else {
-            Committed read = log.readCommitted(offset, Math.max(0, most), limit, first);
-            found.setRecords(read.records()).setAbortedTransactions(read.aborted());
-        }
+        LongFunction<Committed> from = at -> committed ? log.readCommitted(at, Math.max(0, most), limit, first)
+                : new Committed(log.read(at, Math.max(0, most), limit, first), List.of());
+        Committed read = version < EmptyBatches.FIRST_VERSION_THAT_READS_THEM ? EmptyBatches.skip(log, offset, limit, from) : from.apply(offset);
+        found.setRecords(read.records()).setAbortedTransactions(committed ? read.aborted() : null);
         if (offset < log.local().startOffset() && found.records().sizeInBytes() > 0) {
             PartitionLog source = log;
             Records slice = (Records) found.records();

@@ -222,7 +222,7 @@ final class WaitingFetch implements Answer {
         long bytes = 0;
         boolean urgent = false;
         for (FetchedPartition partition : session.ready()) {
-            int size = partition.read(left, bytes == 0, committed);
+            int size = partition.read(left, bytes == 0, committed, version);
             left -= size;
             bytes += size;
             // A remote slice ends with its chunk, and would not grow by waiting.

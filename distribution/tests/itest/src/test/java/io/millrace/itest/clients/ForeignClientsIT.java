@@ -95,14 +95,24 @@ class ForeignClientsIT {
 
     @Test
     void kafkajsProducesAndConsumes() throws Exception {
+        assertSucceeds(runWithKafkajs("kafkajs_client.mjs"));
+    }
+
+    @Test
+    void kafkaPythonAndKafkajsReadPastSegmentsThatCompactionHasEmptied() throws Exception {
+        assertSucceeds(run(python("kafka"), "kafka_python_compacted.py"));
+        assertSucceeds(runWithKafkajs("kafkajs_compacted.mjs"));
+    }
+
+    private static Result runWithKafkajs(String script) throws Exception {
         assumeRuns("kafkajs", "node", "--version");
-        Path modules = Files.createDirectories(folder.resolve("kafkajs"));
-        for (String file : List.of("package.json", "kafkajs_client.mjs")) {
+        Path modules = Files.createTempDirectory(folder, "kafkajs");
+        for (String file : List.of("package.json", script)) {
             Files.copy(CLIENTS.resolve(file), modules.resolve(file));
         }
         Result installed = shell("cd " + modules + " && npm install --no-audit --no-fund --no-package-lock");
         assumeTrue(installed.exitCode() == 0, () -> "kafkajs is not tested: npm cannot install it: " + installed.output());
-        assertSucceeds(Result.of(LIMIT, List.of("node", modules.resolve("kafkajs_client.mjs").toString(), millrace.bootstrap(), Integer.toString(RECORDS)), Map.of()));
+        return Result.of(LIMIT, List.of("node", modules.resolve(script).toString(), millrace.bootstrap(), Integer.toString(RECORDS)), Map.of());
     }
 
     private static Result run(String interpreter, String script) throws Exception {
