@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A former leader returns after compaction has removed the records with which its successor began. */
+/** A former leader returns after an unclean election, and compaction has changed its log or its successor's. */
 @Timeout(180)
 class CompactedDivergenceTest {
 
@@ -27,18 +27,19 @@ class CompactedDivergenceTest {
     /** Holds one of the large records, so that each of them rolls the segment. */
     private static final int SEGMENT_BYTES = 1 << 20;
 
+    private static final Map<String, String> CONFIG = Map.of(
+            "cleanup.policy", "compact",
+            "segment.bytes", Integer.toString(SEGMENT_BYTES),
+            "min.cleanable.dirty.ratio", "0",
+            "unclean.leader.election.enable", "true");
+
     @TempDir
     private Path directory;
 
     @Test
     void aLeaderThatHasCopiedTheCompactedLogStillFindsWhereItDiverges() throws Exception {
-        Map<String, String> config = Map.of(
-                "cleanup.policy", "compact",
-                "segment.bytes", Integer.toString(SEGMENT_BYTES),
-                "min.cleanable.dirty.ratio", "0",
-                "unclean.leader.election.enable", "true");
         try (RestartableCluster cluster = new RestartableCluster(directory, 3, Map.of())) {
-            cluster.create("table", List.of(1, 2), config);
+            cluster.create("table", List.of(1, 2), CONFIG);
             cluster.write("table", "a", "common");
             cluster.stop(2);
             cluster.write("table", "b", "diverged");
@@ -64,6 +65,29 @@ class CompactedDivergenceTest {
         }
     }
 
+    @Test
+    void aLeaderThatCrashedAfterCompactionGetsBackWhatItRemovedForTheLostRecords() throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 3, Map.of())) {
+            cluster.create("table", List.of(1, 2), CONFIG);
+            cluster.write("table", "a", "common");
+            cluster.write("table", "b", "unchanged");
+            cluster.stop(2);
+            cluster.write("table", "a", "lost");
+            cluster.write("table", "large", 2, SEGMENT_BYTES * 2 / 3);
+            await(() -> {
+                cluster.node(1).cleaner().orElseThrow().cleanNow();
+                return !values(cluster, 4).contains("common");
+            });
+            cluster.crash(1);
+
+            cluster.start(2);
+            cluster.write("table", "c", "new");
+            cluster.start(1);
+            makeLeader(cluster, List.of(1, 2));
+            assertThat(values(cluster, 2)).startsWith("common", "unchanged").doesNotContain("lost");
+        }
+    }
+
     /** Assigns the replicas, and waits until the first one leads. */
     private static void makeLeader(RestartableCluster cluster, List<Integer> replicas) throws Exception {
         try (Admin admin = cluster.admin()) {
@@ -80,7 +104,7 @@ class CompactedDivergenceTest {
     }
 
     private static List<String> values(RestartableCluster cluster, int atLeast) {
-        return new TestClients(cluster.node(2))
+        return new TestClients(cluster.node(3))
                 .read(TABLE, 0, atLeast).stream()
                         .map(record -> record.value().strip())
                         .toList();

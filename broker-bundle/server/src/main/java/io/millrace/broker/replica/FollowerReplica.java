@@ -184,7 +184,7 @@ final class FollowerReplica {
                     highWatermark - 1,
                     leaderEpoch,
                     copies);
-            if (log.config().compacted() && log.segments() > 1) {
+            if (log.replica().mayHaveBeenCompacted()) {
                 // Compaction may have removed earlier records for the sake of these, and the leader still has them.
                 log.replica().markDamaged(log.startOffset());
             }

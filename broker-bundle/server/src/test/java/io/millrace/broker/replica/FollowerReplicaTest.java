@@ -53,6 +53,23 @@ class FollowerReplicaTest {
     }
 
     @Test
+    void aCopyOfACompactedLogIsCopiedAgainEvenIfItHasOneSegment() {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = store.create(
+                    new TopicPartition("table", 0), ID.topic(), LogConfig.of(Map.of("cleanup.policy", "compact")), 0);
+            log.follow(0);
+            SimpleRecord record = new SimpleRecord(new byte[1], new byte[1]);
+            for (long offset = 1; offset <= 2; offset++) {
+                log.appendAsReplica(MemoryRecords.withRecords(offset, Compression.NONE, 0, record), false);
+            }
+            log.follow(3);
+
+            diverge(new FollowerReplica(ID, log, 1, 3, new Bootstrap(ID, 1, null, () -> {})), 2);
+            assertThat(log.replica().damagedFrom()).hasValue(0);
+        }
+    }
+
+    @Test
     void aDivergedLogIsReplacedIfTheLeadersLogStartsInsideABatch() {
         try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
             PartitionLog log = store.create(new TopicPartition("orders", 0), ID.topic(), LogConfig.of(Map.of()), 0);

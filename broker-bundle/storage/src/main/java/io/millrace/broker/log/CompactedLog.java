@@ -96,6 +96,13 @@ record CompactedLog(SegmentedLog log) implements CleanableLog {
     }
 
     @Override
+    public void storeHighWatermark(long atLeast) throws IOException {
+        if (log.replica().isReplica()) {
+            log.dir().highWatermarks().raise(log.topicPartition(), atLeast);
+        }
+    }
+
+    @Override
     public void corrupt(CorruptRecordException cause) {
         if (log.replica().isReplica()) {
             log.replica().corrupt(log.startOffset(), cause);

@@ -50,6 +50,13 @@ final class HighWatermarkCheckpoint {
         }
     }
 
+    /** Stores the current values, unless the partition's stored one has reached that offset. */
+    synchronized void raise(TopicPartition partition, long offset) throws IOException {
+        if (stored(partition) < offset) {
+            write();
+        }
+    }
+
     /** Whether the last attempt to store the values has failed. */
     synchronized boolean hasFailed() {
         return hasFailed;

@@ -115,6 +115,12 @@ final class ReplicaFiles implements ReplicaStorage {
     }
 
     @Override
+    public boolean mayHaveBeenCompacted() {
+        return log.config().compacted()
+                && (log.segments() > 1 || log.files().folder().hasGaps());
+    }
+
+    @Override
     public OptionalLong damagedFrom() {
         long first = Math.min(corruptFrom().orElse(INTACT), manifest.firstLost().orElse(INTACT));
         return first == INTACT ? OptionalLong.empty() : OptionalLong.of(first);

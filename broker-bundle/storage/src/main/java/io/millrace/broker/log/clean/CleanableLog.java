@@ -42,6 +42,13 @@ public interface CleanableLog {
         return false;
     }
 
+    /**
+     * Called before records are removed for the sake of others below that offset. A replica must know after a crash that those were committed: if it
+     * then has to truncate them, it must copy the removed ones again.
+     */
+    default void storeHighWatermark(long atLeast) throws IOException {
+    }
+
     /** A batch could not be read. */
     default void corrupt(CorruptRecordException cause) {
     }

@@ -72,6 +72,7 @@ final class Cleaning {
         if (until <= range.firstDirty()) {
             throw new IllegalStateException("no record between offsets " + range.firstDirty() + " and " + range.until() + " could be added to the offset map");
         }
+        log.storeHighWatermark(until);
         List<? extends CleanableSegment> cleanable = segments.stream().filter(segment -> segment.baseOffset() < until).toList();
         CleanedTransactions transactions = new CleanedTransactions();
         long before = cleanable.stream().mapToLong(CleanableSegment::bytes).sum();

@@ -13,6 +13,9 @@ public interface ReplicaStorage {
     /** While set, compaction keeps tombstones and transaction markers, because another replica has yet to copy them. */
     void retainTombstones(boolean retain);
 
+    /** Whether compaction, here or on a replica from which this one has copied, may have removed records. */
+    boolean mayHaveBeenCompacted();
+
     /** The first offset from which records may be missing or corrupt; empty if no damage is known. */
     OptionalLong damagedFrom();
 
