@@ -63,6 +63,8 @@ final class AbortedTransactions {
     private int stored;
     /** Whether the file is more than these, or something else. */
     private boolean garbled;
+    /** The file still has the entries from before {@link #beginRebuild}. */
+    private boolean outdated;
     /** How many entries the file has lost, according to {@link TransactionIndexCount}. */
     private volatile int missing;
     /** The entries were rebuilt from a short segment. They must not replace the file, because the operator may put the whole segment back. */
@@ -213,8 +215,8 @@ final class AbortedTransactions {
                 all = entries;
                 from = stored;
                 to = file;
-                replaces = garbled && from == 0;
-                if (all == null || all.size() == from && !garbled || replaces && keepsFile) {
+                replaces = (garbled || outdated) && from == 0;
+                if (all == null || all.size() == from && !garbled && !outdated || replaces && keepsFile) {
                     return;
                 }
             }
@@ -224,6 +226,7 @@ final class AbortedTransactions {
                 if (to.equals(file)) {
                     stored = all.size();
                     garbled = false;
+                    outdated = false;
                 }
             }
         }
@@ -259,7 +262,7 @@ final class AbortedTransactions {
 
     /** What is in the file is read again when it is asked for. */
     synchronized void release() {
-        if (entries != null && entries.size() == stored && !garbled) {
+        if (entries != null && entries.size() == stored && !garbled && !outdated) {
             entries = null;
         }
     }
@@ -271,6 +274,15 @@ final class AbortedTransactions {
         stored = 0;
         missing = 0;
         garbled = false;
+        outdated = false;
+    }
+
+    /** As {@code truncateTo(0)}, but the file stays until the next {@link #flush}: the stored recovery point may still vouch for it. */
+    synchronized void beginRebuild() {
+        dropped = unconfirmed();
+        outdated = !dropped.isEmpty();
+        entries = List.of();
+        stored = 0;
     }
 
     /** Forgets what ended at or after the offset: a recovery looks for it in the log. To be called before {@link #suspect}. */

@@ -185,6 +185,17 @@ final class LogDirCheckpoint {
         }
     }
 
+    /** After a start. A log that was replaced or has become shorter must not be trusted up to its former recovery point. */
+    void lowerAll() {
+        try {
+            for (SegmentedLog log : logs) {
+                lower(log.topicPartition(), log.checkpoint().recoveryPoint());
+            }
+        } catch (IOException e) {
+            notWritten(file.file(), e);
+        }
+    }
+
     /** Logs were made. What the file says of deleted ones of the same names would vouch for bytes of theirs that nobody synced. */
     synchronized void begun(List<SegmentedLog> made) throws IOException {
         hasNewLogs.set(true);

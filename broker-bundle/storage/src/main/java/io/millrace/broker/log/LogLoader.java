@@ -80,6 +80,9 @@ final class LogLoader {
                 dropJournaled(dir);
             }
             lowerHighWatermarks(dir);
+            if (dir.isOnline()) {
+                dir.checkpoint().lowerAll();
+            }
         }
         if (dirs.stream().noneMatch(LogDir::isOnline)) {
             throw new IOException("all log directories are offline");

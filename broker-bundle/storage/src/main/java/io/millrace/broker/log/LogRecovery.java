@@ -119,6 +119,8 @@ final class LogRecovery {
                 // In this order: once the damage is gone, a start after another crash would accept the later segments.
                 dropAfter(segment, bases.subList(i + 1, bases.size()));
                 segment.truncateTo(segment.bytes());
+                // Nothing else syncs a segment that gets no records, and a torn end that returns looks like a replaced file.
+                segment.flush();
                 break;
             } else if (next != Long.MAX_VALUE) {
                 lost.restore(segment, next, indexIntervalBytes);
@@ -201,7 +203,9 @@ final class LogRecovery {
         }
         int whole = segment.bytes();
         segment.suspect(checkedFrom < 0 ? whole : checkedFrom);
-        if (!known.clean()) {
+        if (known.left() == Left.REPLACED) {
+            segment.aborted().beginRebuild();
+        } else if (!known.clean()) {
             segment.aborted().truncateTo(known.trustedUntil());
         }
         if (wrong == null && whole == segment.fileBytes()) {
