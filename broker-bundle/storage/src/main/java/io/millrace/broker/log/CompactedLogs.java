@@ -2,7 +2,6 @@ package io.millrace.broker.log;
 
 import io.millrace.broker.log.clean.CleanableLog;
 import io.millrace.broker.log.clean.CleanerHost;
-import io.millrace.broker.log.file.OffsetCheckpoint;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,15 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A store's compacted logs, with a {@code cleaner-offset-checkpoint} beside them. */
 final class CompactedLogs implements CleanerHost {
-
-    private static final Logger LOG = LoggerFactory.getLogger(CompactedLogs.class);
-    private static final String CHECKPOINT = "cleaner-offset-checkpoint";
 
     private final Collection<SegmentedLog> logs;
 
@@ -36,44 +29,30 @@ final class CompactedLogs implements CleanerHost {
         return logs.stream().map(CompactedLog::new);
     }
 
-    private static OffsetCheckpoint beside(CompactedLog log) {
-        return new OffsetCheckpoint(log.log().folder().resolveSibling(CHECKPOINT));
-    }
-
     @Override
     public Map<CleanableLog, Long> readCleanedOffsets() {
         Map<CleanableLog, Long> offsets = new HashMap<>();
-        all().collect(Collectors.groupingBy(CompactedLogs::beside)).forEach((checkpoint, logs) -> {
-            Map<TopicPartition, Long> stored = read(checkpoint);
-            for (CompactedLog log : logs) {
-                if (stored.containsKey(log.partition())) {
-                    offsets.put(log, stored.get(log.partition()));
-                }
+        for (SegmentedLog log : logs) {
+            Long stored = log.dir().checkpoint().cleaner().offsets().get(log.topicPartition());
+            if (stored != null) {
+                offsets.put(new CompactedLog(log), stored);
             }
-        });
-        return offsets;
-    }
-
-    private static Map<TopicPartition, Long> read(OffsetCheckpoint checkpoint) {
-        try {
-            return checkpoint.read();
-        } catch (IOException | RuntimeException unreadable) {
-            LOG.warn("cannot read {}, so its logs are compacted from the start: {}", checkpoint.file(), unreadable.toString());
-            return Map.of();
         }
+        return offsets;
     }
 
     @Override
     public void writeCleanedOffsets(Map<CleanableLog, Long> offsets) throws IOException {
-        Map<OffsetCheckpoint, List<CompactedLog>> files = all().collect(Collectors.groupingBy(CompactedLogs::beside));
-        for (Map.Entry<OffsetCheckpoint, List<CompactedLog>> file : files.entrySet()) {
-            Map<TopicPartition, Long> content = new HashMap<>();
-            for (CompactedLog log : file.getValue()) {
-                if (offsets.containsKey(log)) {
-                    content.put(log.partition(), offsets.get(log));
+        Map<LogDir, List<SegmentedLog>> dirs = logs.stream().collect(Collectors.groupingBy(SegmentedLog::dir));
+        for (Map.Entry<LogDir, List<SegmentedLog>> dir : dirs.entrySet()) {
+            Map<SegmentedLog, Long> content = new HashMap<>();
+            for (SegmentedLog log : dir.getValue()) {
+                Long offset = offsets.get(new CompactedLog(log));
+                if (offset != null) {
+                    content.put(log, offset);
                 }
             }
-            file.getKey().write(content);
+            dir.getKey().checkpoint().cleaner().write(content);
         }
     }
 }

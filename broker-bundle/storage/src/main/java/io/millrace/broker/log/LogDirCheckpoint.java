@@ -34,6 +34,7 @@ final class LogDirCheckpoint {
     private static final int MOST_OWED = 10;
 
     private final OffsetCheckpoint file;
+    private final CleanerCheckpoint cleaner;
     private final Collection<SegmentedLog> logs;
     private final CheckpointQueue queue;
     private final DiskSpace space;
@@ -54,10 +55,15 @@ final class LogDirCheckpoint {
      */
     LogDirCheckpoint(OffsetCheckpoint file, Collection<SegmentedLog> logs, CheckpointQueue queue, DiskSpace space, Consumer<Exception> onFailure) {
         this.file = file;
+        this.cleaner = new CleanerCheckpoint(file.file().getParent());
         this.logs = logs;
         this.queue = queue;
         this.space = space;
         this.onFailure = onFailure;
+    }
+
+    CleanerCheckpoint cleaner() {
+        return cleaner;
     }
 
     /** What a start found. */
@@ -180,6 +186,7 @@ final class LogDirCheckpoint {
 
     /** A log is about to be cut there: the file vouches for nothing behind it on return. Its own recovery point is lower already. */
     synchronized void lower(TopicPartition partition, long offset) throws IOException {
+        cleaner.lower(partition, offset);
         if (stored.getOrDefault(partition, 0L) > offset) {
             write(Map.of());
         }
@@ -199,6 +206,9 @@ final class LogDirCheckpoint {
     /** Logs were made. What the file says of deleted ones of the same names would vouch for bytes of theirs that nobody synced. */
     synchronized void begun(List<SegmentedLog> made) throws IOException {
         hasNewLogs.set(true);
+        for (SegmentedLog log : made) {
+            cleaner.lower(log.topicPartition(), 0);
+        }
         if (made.stream().anyMatch(log -> stored.containsKey(log.topicPartition()))) {
             write(Map.of());
         }

@@ -171,6 +171,8 @@ final class LogFiles {
         locks.flushing().lock();
         locks.appending().lock();
         try {
+            // Before the cleaner checkpoint is lowered, so that the cleaner cannot raise it again.
+            cutAt.accumulateAndGet(known, Math::min);
             flush.abortWaitsAbove(known);
             flush.sync();
             availability.check();
@@ -190,6 +192,11 @@ final class LogFiles {
     /** @see CleanableLog#takeCut */
     long takeCut() {
         return cutAt.getAndSet(Long.MAX_VALUE);
+    }
+
+    /** As {@link #takeCut}, but leaves it to be taken. */
+    long pendingCut() {
+        return cutAt.get();
     }
 
     /** An epoch may be known that began at the end, and no records of it: whoever leads next knows nothing of it. */
