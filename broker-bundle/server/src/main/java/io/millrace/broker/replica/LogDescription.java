@@ -27,9 +27,10 @@ final class LogDescription {
             before = epoch == 0 ? 0 : log.endOfEpoch(epoch - 1).endOffset();
             epochs.add(new Epoch(epoch, before));
         }
-        if (epochs.isEmpty() && end > 0 && log.leaderEpoch() >= 0) {
+        if (epochs.isEmpty() && end > 0 && log.epochAt(end) >= 0) {
             // All records have expired. Without an epoch any shorter log would win, and offsets would be reused.
-            epochs.add(new Epoch(log.leaderEpoch(), end - 1));
+            // Epochs that start after the end belong to lost segments, and must not count.
+            epochs.add(new Epoch(log.epochAt(end), end - 1));
         }
         return new ReplicaLogInfo(
                 leaderEpoch,

@@ -8,6 +8,8 @@ import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
@@ -32,6 +34,26 @@ class LogDescriptionTest {
             store.applyRetention();
             assertIsEmptyAndHasTheEpoch(log);
         }
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            assertIsEmptyAndHasTheEpoch(open(store));
+        }
+    }
+
+    @Test
+    void aLogThatHasLostItsSegmentsDoesNotClaimTheirEpochs(@TempDir Path directory) throws IOException {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = open(store);
+            SimpleRecord old = new SimpleRecord(1, new byte[1]);
+            log.append(MemoryRecords.withRecords(Compression.NONE, old, old), Origin.CLIENT, EPOCH, false);
+            log.deleteBefore(2);
+            store.applyRetention();
+            for (int epoch = EPOCH; epoch <= EPOCH + 1; epoch++) {
+                log.append(MemoryRecords.withRecords(Compression.NONE, old), Origin.CLIENT, epoch, false);
+            }
+        }
+        // As after a crash in the middle of a truncation to offset 0.
+        Files.delete(directory.resolve("orders-0/00000000000000000002.log"));
+        Files.createFile(directory.resolve("orders-0/00000000000000000000.log"));
         try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
             assertIsEmptyAndHasTheEpoch(open(store));
         }

@@ -258,11 +258,11 @@ final class SegmentedLog implements PartitionLog {
         boolean waits = mustBeDurable && !limit.writeCaching();
         boolean syncs = limit.writeCaching() && WriteCache.mustBeSynced(partition, records);
         long end;
-        if (offsets.end() == 0 && epochs.latest() >= 0) {
-            // A start keeps the epochs of a log whose segments are all gone. They would fence the leader's older batches.
-            truncateTo(0);
-        }
         if (offsets.start() == offsets.end()) {
+            if (epochs.latest() > (offsets.end() == 0 ? -1 : epochs.at(offsets.end()))) {
+                // A start keeps the epochs of a log whose records are all gone. They would fence the leader's older batches.
+                truncateTo(offsets.end());
+            }
             LeaderBatches.startWithin(records, offsets.end()).ifPresent(this::restartAt);
         }
         locks.appending().lock();

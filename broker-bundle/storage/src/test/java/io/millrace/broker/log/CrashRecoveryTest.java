@@ -201,6 +201,21 @@ class CrashRecoveryTest {
     }
 
     @Test
+    void aFollowerWhoseLogIsEmptiedAfterDeleteRecordsAcceptsTheLeadersOlderEpochs() throws IOException {
+        for (int epoch : List.of(2, 2, 5)) {
+            log.append(record("of epoch " + epoch), Origin.CLIENT, epoch, false);
+        }
+        checkpoint();
+        log.deleteBefore(1);
+        truncateFirstSegment(0);
+        restart();
+
+        MemoryRecords older = MemoryRecords.withRecords(1, Compression.NONE, 2, new SimpleRecord(new byte[1]));
+        assertThat(log.appendAsReplica(older, false)).isEqualTo(2);
+        assertThat(log.leaderEpoch()).isEqualTo(2);
+    }
+
+    @Test
     void aCrashWhileTheTransactionIndexIsRebuiltLeavesTheOldOneOrTheNewOne() throws IOException {
         for (int changes = 1; changes < 8; changes++) {
             SimulatedDisk other = new SimulatedDisk(clock::millis);
