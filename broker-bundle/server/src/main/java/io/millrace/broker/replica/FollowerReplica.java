@@ -105,7 +105,7 @@ final class FollowerReplica {
             }
             case FollowerStep.Truncate(long offset) -> {
                 bootstrap.cancel();
-                truncate(offset, result.tiered());
+                truncate(offset);
             }
             case FollowerStep.RestartAt(long offset) -> {
                 if (!restartAt(offset, result.tiered())) {
@@ -173,7 +173,7 @@ final class FollowerReplica {
         }
     }
 
-    private void truncate(long offset, boolean tiered) {
+    private void truncate(long offset) {
         if (offset < highWatermark) {
             List<Path> copies = log.replica().copyFrom(offset);
             LOG.error(
@@ -184,14 +184,16 @@ final class FollowerReplica {
                     highWatermark - 1,
                     leaderEpoch,
                     copies);
-            if (log.replica().mayHaveBeenCompacted()) {
+            if (offset > log.startOffset() && log.replica().mayHaveBeenCompacted()) {
                 // Compaction may have removed earlier records for the sake of these, and the leader still has them.
-                log.replica().markDamaged(log.startOffset());
+                // Damage is forgotten once the log start offset passes it, so this marks the last of those offsets.
+                log.replica().markDamaged(offset - 1);
             }
         }
-        // The leader drops the remote segment in which the logs diverge. This replica may have to upload its first
-        // records again, so it starts over from the leader's local log.
-        log.truncateTo(tiered && offset < log.startOffset() ? 0 : offset);
+        // If no committed record remains, the leader may have earlier ones that this replica has never had. A tiered
+        // replica may also have to upload them again. From offset 0 it restarts where the leader's local log starts.
+        boolean startsOver = offset < log.startOffset() || (offset == log.startOffset() && offset < highWatermark);
+        log.truncateTo(startsOver ? 0 : offset);
     }
 
     private void advanceLogStart(long startOffset) {

@@ -18,6 +18,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FollowerReplicaTest {
 
@@ -48,7 +50,13 @@ class FollowerReplicaTest {
             assertThat(log.replica().damagedFrom()).isEmpty();
 
             diverge(follower, 3);
-            assertThat(log.replica().damagedFrom()).hasValue(0);
+            assertThat(log.replica().damagedFrom()).isPresent();
+
+            apply(follower, new FetchResult(2, 3, 0, null));
+            assertThat(log.startOffset()).isEqualTo(2);
+            assertThat(log.replica().damagedFrom()).isPresent();
+            log.replica().truncateDamage();
+            assertThat(log.size()).isZero();
         }
     }
 
@@ -65,7 +73,8 @@ class FollowerReplicaTest {
             log.follow(3);
 
             diverge(new FollowerReplica(ID, log, 1, 3, new Bootstrap(ID, 1, null, () -> {})), 2);
-            assertThat(log.replica().damagedFrom()).hasValue(0);
+            log.replica().truncateDamage();
+            assertThat(log.endOffset()).isZero();
         }
     }
 
@@ -92,10 +101,34 @@ class FollowerReplicaTest {
         }
     }
 
-    private static void diverge(FollowerReplica follower, long offset) {
-        FetchResult result = new FetchResult(0, 0, 0, new EpochEnd(0, offset));
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void aReplicaThatKeepsNoCommittedRecordCopiesTheLeadersLogFromItsStart(long divergesAt) {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = store.create(new TopicPartition("orders", 0), ID.topic(), LogConfig.of(Map.of()), 0);
+            SimpleRecord record = new SimpleRecord(new byte[1]);
+            for (int i = 0; i < 5; i++) {
+                log.append(MemoryRecords.withRecords(Compression.NONE, record), Origin.CLIENT, 0, false);
+            }
+            log.follow(5);
+            log.deleteBefore(3);
+            FollowerReplica follower = new FollowerReplica(ID, log, 1, 5, new Bootstrap(ID, 1, null, () -> {}));
+
+            apply(follower, new FetchResult(1, 4, 0, new EpochEnd(0, divergesAt)));
+            apply(follower, new FetchResult(1, 4, 0, null));
+
+            assertThat(log.startOffset()).isOne();
+            assertThat(log.endOffset()).isOne();
+        }
+    }
+
+    private static void apply(FollowerReplica follower, FetchResult result) {
         follower.apply(
                 new ReplicateRequest.Part(ID, follower.progress().position(), result, 0), ByteBuffer.allocate(0));
+    }
+
+    private static void diverge(FollowerReplica follower, long offset) {
+        apply(follower, new FetchResult(0, 0, 0, new EpochEnd(0, offset)));
         assertThat(follower.log().endOffset()).isEqualTo(offset);
     }
 }
