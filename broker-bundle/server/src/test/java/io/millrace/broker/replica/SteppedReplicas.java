@@ -10,12 +10,16 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
 /** The real replicas of a node, with a simulation in the place of the threads and sockets of {@link ReplicaManager}. */
@@ -53,6 +57,19 @@ public final class SteppedReplicas {
         /** Whether the follower need not hear of it at once. */
         public boolean isIdle(Fetch fetch) {
             return !FollowerCursor.of(fetch.progress, null).isUrgent(part.result()) && part.bytes() == 0;
+        }
+
+        /** Returns the offsets that it skips, because the leader has compacted them. */
+        public Set<Long> skippedOffsets() {
+            Set<Long> skipped = new HashSet<>();
+            long next = part.position().offset();
+            for (RecordBatch batch :
+                    MemoryRecords.readableRecords(records.duplicate()).batches()) {
+                LongStream.range(next, batch.nextOffset()).forEach(skipped::add);
+                batch.forEach(record -> skipped.remove(record.offset()));
+                next = batch.nextOffset();
+            }
+            return skipped;
         }
 
         @Override

@@ -17,10 +17,13 @@ final class AppendHistory {
     private final Map<End, AppendedBatch> batches = new HashMap<>();
     /** The replicas that have been in the ISR since the last unclean election. */
     private final Set<Integer> followed = new HashSet<>();
+    /** The offsets that a leader had compacted when a follower copied them. */
+    private final Set<Long> skippedInCopies = new HashSet<>();
     /** The last batch that was acknowledged; null if there is none. */
     private AppendedBatch acknowledged;
 
     private long deletedBefore;
+    private boolean hasInterruptedRepair;
     private int uncleanElections;
     /** The leader epoch of the last unclean election. */
     private int uncleanEpoch;
@@ -75,6 +78,28 @@ final class AppendHistory {
         }
         followed.addAll(state.isr());
         followed.addAll(state.elr());
+    }
+
+    void copiedWithout(Set<Long> offsets) {
+        skippedInCopies.addAll(offsets);
+    }
+
+    void interruptRepair() {
+        hasInterruptedRepair = true;
+    }
+
+    /** Whether a replica can lack the record without knowing, as "Unclean elections" in the manual describes. */
+    boolean mayBeMissedUnnoticed(long offset) {
+        return hasInterruptedRepair || skippedInCopies.contains(offset);
+    }
+
+    /** Whether the key has a later record that an unclean election has taken from the path, or whose marker it may have. */
+    boolean hasLostSuccessor(AppendedBatch batch, int key, AppendedBatch last) {
+        return uncleanElections > 0
+                && batches.values().stream()
+                        .anyMatch(other -> other.content.entries().stream().anyMatch(entry -> entry.key() == key)
+                                && other.follows(batch)
+                                && (other.transaction != null || !last.follows(other)));
     }
 
     int uncleanElections() {

@@ -106,6 +106,12 @@ final class LogAudit {
                 // The TierAudit looks for what a tiered log lacks.
                 boolean isDeleted = offset < log.startOffset()
                         && (isExpired || offset < history.deletedBefore() || settings.hasTier());
+                if (!isPresent
+                        && settings.topic().compacted()
+                        && (log.replica().damagedFrom().isPresent() || history.mayBeMissedUnnoticed(offset))
+                        && history.hasLostSuccessor(batch, entry.key(), last)) {
+                    continue;
+                }
                 if (!isPresent && !isDeleted && !(settings.topic().compacted() && isObsolete)) {
                     throw violation("lacks offset " + offset + " (key " + entry.key() + ") of " + batch);
                 }

@@ -93,7 +93,7 @@ final class RealClients {
 
     private AppendedBatch.Content data(AppendedBatch.Kind kind, long producer, RealReplica leader, AppendedBatch last) {
         int sequence = AppendedBatch.latest(last, content -> content.producer() == producer && !content.isMarker())
-                .filter(batch -> batch.nextOffset > leader.log.startOffset())
+                .filter(batch -> batch.nextOffset > leader.log.startOffset() && !mayLackLastBatches(leader))
                 .map(batch -> batch.content.sequence() + batch.content.entries().size())
                 // A producer whose batches are deleted may be forgotten. A client then starts a new sequence.
                 .orElseGet(() -> leader.log.producers().active().stream()
@@ -108,6 +108,11 @@ final class RealClients {
         }
         long timestamp = logs.settings.hasTimestamps() ? logs.clock.millis() : RecordBatch.NO_TIMESTAMP;
         return new AppendedBatch.Content(kind, producer, sequence, entries, timestamp);
+    }
+
+    /** Compaction may have removed a producer's batches for later ones that an unclean election has lost. */
+    private static boolean mayLackLastBatches(RealReplica leader) {
+        return leader.log.config().compacted() && leader.history.uncleanElections() > 0;
     }
 
     /** Unlike a real client, these restart a sequence in the same epoch, and a replica may remember its earlier use. */
@@ -143,6 +148,7 @@ final class RealClients {
     private void retry(RealReplica leader, AppendedBatch last) {
         AppendedBatch.latest(last, content -> content.producer() == IDEMPOTENT_PRODUCER)
                 .filter(batch -> batch.baseOffset >= leader.log.startOffset() && leader.hasMinIsr())
+                .filter(_ -> !mayLackLastBatches(leader))
                 .ifPresent(batch -> leader.append(batch, true));
     }
 }

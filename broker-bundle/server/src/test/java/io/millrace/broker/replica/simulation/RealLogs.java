@@ -27,11 +27,16 @@ final class RealLogs implements DataPlane {
     private final List<AppendHistory> histories;
     private final RealClients clients;
     private final boolean hasCrashes;
+    private final boolean hasUncleanElections;
     /** The replicas that could lead when the invariants were last checked, by partition. */
     private final Map<Integer, Set<Integer>> eligible = new HashMap<>();
 
-    /** @param tierDefect null for a topic that is not tiered */
-    RealLogs(SimulatedCluster cluster, TierDefect tierDefect) {
+    /**
+     * @param tierDefect null for a topic that is not tiered
+     * @param hasUncleanElections besides those that a remote tier adds at random
+     */
+    RealLogs(SimulatedCluster cluster, TierDefect tierDefect, boolean hasUncleanElections) {
+        this.hasUncleanElections = hasUncleanElections;
         this.cluster = cluster;
         InstantSource time = () -> START.plusMillis(cluster.scheduler.now());
         this.clock = time.withZone(ZoneOffset.UTC);
@@ -71,6 +76,9 @@ final class RealLogs implements DataPlane {
     public void startClients() {
         if (tier != null) {
             tier.start();
+        }
+        if (hasUncleanElections) {
+            new UncleanElections(cluster, this).start();
         }
         clients.start();
         crashNext();

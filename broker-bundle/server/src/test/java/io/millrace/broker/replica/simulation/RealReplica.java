@@ -223,6 +223,7 @@ final class RealReplica {
     /** Returns false if the replica rejected the reply. It then retries after a while, as the product does. */
     private boolean apply(SteppedReplicas.Reply reply) {
         long end = log.endOffset();
+        history.copiedWithout(reply.skippedOffsets());
         try {
             replicas.apply(reply);
         } catch (KafkaException e) {

@@ -154,6 +154,9 @@ final class RealStorage implements NodeStorage {
     }
 
     private void forgetProcess() {
+        hosted.values().stream()
+                .filter(replica -> replica.log.replica().damagedFrom().isPresent())
+                .forEach(replica -> replica.history.interruptRepair());
         if (tiers != null) {
             tiers.kill();
         }

@@ -9,7 +9,8 @@ import java.util.stream.LongStream;
 /**
  * Runs the simulation. {@code ReplicationSimulation COUNT [MODE]} runs COUNT seeds, starting at {@code -Dseed}.
  * {@code ReplicationSimulation seed SEED [MODE]} runs one seed and prints every event. The logs are real, unless MODE
- * names a {@link Defect}, or {@code NONE}, for the model. {@code TIERED} adds the real uploader to real logs.
+ * names a {@link Defect}, or {@code NONE}, for the model. {@code TIERED} adds the real uploader to real logs, and
+ * {@code UNCLEAN} adds unclean elections.
  */
 public final class ReplicationSimulation {
 
@@ -30,8 +31,8 @@ public final class ReplicationSimulation {
         }
     }
 
-    static final Scenario REAL_LOGS =
-            (seed, trace) -> new SimulatedCluster(seed, Defect.NONE, trace, cluster -> new RealLogs(cluster, null));
+    static final Scenario REAL_LOGS = realLogs(null, false);
+    static final Scenario UNCLEAN_ELECTIONS = realLogs(null, true);
 
     private ReplicationSimulation() {}
 
@@ -40,12 +41,20 @@ public final class ReplicationSimulation {
     }
 
     static Scenario tiered(TierDefect defect) {
-        return (seed, trace) ->
-                new SimulatedCluster(seed, Defect.NONE, trace, cluster -> new RealLogs(cluster, defect));
+        return realLogs(defect, false);
+    }
+
+    private static Scenario realLogs(TierDefect tierDefect, boolean hasUncleanElections) {
+        return (seed, trace) -> new SimulatedCluster(
+                seed, Defect.NONE, trace, cluster -> new RealLogs(cluster, tierDefect, hasUncleanElections));
     }
 
     private static Scenario named(String mode) {
-        return mode.equals("TIERED") ? tiered(TierDefect.NONE) : modelLogs(Defect.valueOf(mode));
+        return switch (mode) {
+            case "TIERED" -> tiered(TierDefect.NONE);
+            case "UNCLEAN" -> UNCLEAN_ELECTIONS;
+            default -> modelLogs(Defect.valueOf(mode));
+        };
     }
 
     public static void main(String[] arguments) {

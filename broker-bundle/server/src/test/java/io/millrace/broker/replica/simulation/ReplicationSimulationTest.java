@@ -38,6 +38,14 @@ class ReplicationSimulationTest {
     }
 
     @Test
+    void realLogsConvergeAfterUncleanElections() {
+        LongStream foundBugs = LongStream.of(785, 1866, 4509, 4865, 8690);
+        assertClean(
+                ReplicationSimulation.UNCLEAN_ELECTIONS,
+                LongStream.concat(foundBugs, LongStream.range(first, first + Seed.count(30))));
+    }
+
+    @Test
     void tieredLogsLoseNothingThroughStoreFaultsAndUncleanElections() {
         assertClean(ReplicationSimulation.tiered(TierDefect.NONE), LongStream.range(first, first + Seed.count(30)));
     }

@@ -6,11 +6,13 @@ import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.Placement;
+import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -149,6 +151,21 @@ final class SimulatedCluster {
         machines.get(quorum.leader())
                 .process
                 .sendToController(controller -> controller.submit(_ -> new Decision(Errors.NONE, records), _ -> {}));
+    }
+
+    static TopicImage topic(ClusterImage image) {
+        return image.topic(TOPIC).orElseThrow();
+    }
+
+    /** Asks the controller to commit an operator's change. Does nothing while there is no controller. */
+    void submit(BiFunction<ClusterImage, TopicImage, List<MetadataRecord>> change) {
+        if (quorum.leader() >= 0) {
+            machines.get(quorum.leader())
+                    .run(process -> process.sendToController(active -> active.submit(
+                            controller -> new Decision(
+                                    Errors.NONE, change.apply(controller.image(), topic(controller.image()))),
+                            _ -> {})));
+        }
     }
 
     void runUntil(BooleanSupplier reached, String what) {

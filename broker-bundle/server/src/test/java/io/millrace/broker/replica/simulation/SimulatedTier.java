@@ -1,13 +1,8 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.control.Decision;
 import io.millrace.broker.log.LocalTier;
 import io.millrace.broker.log.PartitionLog;
-import io.millrace.broker.metadata.ClusterImage;
-import io.millrace.broker.metadata.MetadataRecord;
-import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TieredTopics;
-import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.tier.Manifest;
 import io.millrace.broker.tier.PartitionKeys;
 import io.millrace.broker.tier.Uploader;
@@ -18,11 +13,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The remote tier of a simulated cluster: its bucket and audits, and the operator who enables it and elects uncleanly. */
+/** The remote tier of a simulated cluster: its bucket and audits, and the operator who enables it. */
 final class SimulatedTier {
 
     /** What the seeds of a test must reach, or its invariants would prove little. */
@@ -58,11 +52,8 @@ final class SimulatedTier {
     }
 
     PartitionKeys keys(int partition) {
-        return new PartitionKeys("cluster", topic(cluster.quorum.latest()).id(), partition);
-    }
-
-    private static TopicImage topic(ClusterImage image) {
-        return image.topic(SimulatedCluster.TOPIC).orElseThrow();
+        return new PartitionKeys(
+                "cluster", SimulatedCluster.topic(cluster.quorum.latest()).id(), partition);
     }
 
     TierAudit audit(int partition) {
@@ -80,69 +71,15 @@ final class SimulatedTier {
     void start() {
         bucket.injectFaults();
         cluster.scheduler.schedule(random.nextInt(4) == 0 ? random.nextInt(6_000) : 0, this::enable);
-        // An unclean leader has the only copy, so a disk fault would leave the partition offline.
-        if (random.nextBoolean() && !cluster.hasDiskFaults()) {
-            for (int elections = 1 + random.nextInt(3); elections > 0; elections--) {
-                cluster.scheduler.schedule(
-                        random.nextInt(10_000), () -> electUncleanly(random.nextInt(cluster.partitions())));
-            }
-            electAgainIfOffline();
+        if (random.nextBoolean()) {
+            new UncleanElections(cluster, logs).start();
         }
     }
 
     private void enable() {
         if (!TieredTopics.any(cluster.quorum.latest())) {
-            submit((_, topic) -> List.of(TieredTopics.topicRecord(topic.id(), 0)));
+            cluster.submit((_, topic) -> List.of(TieredTopics.topicRecord(topic.id(), 0)));
             cluster.scheduler.schedule(100, this::enable);
-        }
-    }
-
-    /** Waits for a replica that is out of sync. The former leader goes on until it learns of the election. */
-    private void electUncleanly(int partition) {
-        if (laggards(cluster.quorum.latest(), partition).isEmpty()) {
-            if (!cluster.isQuiet()) {
-                cluster.scheduler.schedule(200, () -> electUncleanly(partition));
-            }
-            return;
-        }
-        submit((image, topic) -> laggards(image, partition).stream()
-                .limit(1)
-                .<MetadataRecord>map(node -> {
-                    PartitionState next = image.partition(topic, partition)
-                            .withLeader(node, List.of(node), List.of())
-                            .withLastKnownElr(List.of());
-                    logs.history(partition).electUncleanly(next.leaderEpoch());
-                    return new MetadataRecord.PartitionSet(topic.id(), partition, next);
-                })
-                .toList());
-    }
-
-    /** An unclean leader that crashes may leave no replica that the controller trusts. */
-    private void electAgainIfOffline() {
-        for (int partition = 0; partition < cluster.partitions(); partition++) {
-            PartitionState state = cluster.state(partition);
-            if (state.presumedComplete().isEmpty() && logs.history(partition).uncleanElections() > 0) {
-                electUncleanly(partition);
-            }
-        }
-        cluster.scheduler.schedule(1_000, this::electAgainIfOffline);
-    }
-
-    private static List<Integer> laggards(ClusterImage image, int partition) {
-        PartitionState state = image.partition(topic(image), partition);
-        return state.replicas().stream()
-                .filter(node -> image.nodes().isLive(node) && !state.isr().contains(node) && node != state.leader())
-                .toList();
-    }
-
-    private void submit(BiFunction<ClusterImage, TopicImage, List<MetadataRecord>> change) {
-        if (cluster.quorum.leader() >= 0) {
-            cluster.machines
-                    .get(cluster.quorum.leader())
-                    .run(process -> process.sendToController(active -> active.submit(
-                            controller -> new Decision(
-                                    Errors.NONE, change.apply(controller.image(), topic(controller.image()))),
-                            _ -> {})));
         }
     }
 

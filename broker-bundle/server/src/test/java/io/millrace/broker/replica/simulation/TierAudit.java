@@ -204,7 +204,8 @@ final class TierAudit {
                 throw violation(replica + " has epoch " + log.epochAt(offset) + " for " + batch);
             }
         }
-        if (mayLead) {
+        // An unclean election may choose a replica that crashed while it replaced its log and its producers.
+        if (mayLead && (history().uncleanElections() == 0 || !log.replica().lacksState())) {
             checkProducers(replica, log, last);
         }
     }
