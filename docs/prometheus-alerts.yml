@@ -66,6 +66,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "An open transaction blocks read_committed consumers. Run kafka-transactions find-hanging."
+      - alert: MillraceLateTransactions
+        expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A partition on {{ $labels.instance }} has a transaction that no coordinator ends. Run kafka-transactions find-hanging."
       - alert: MillraceGroupFallingBehind
         expr: >-
           sum by (job, consumergroup) (kafka_consumergroup_lag) > 100000

@@ -52,6 +52,7 @@ import io.millrace.broker.metadata.TieredTopics;
 import io.millrace.broker.monitor.BrokerMeters;
 import io.millrace.broker.monitor.CleanerHealth;
 import io.millrace.broker.monitor.DataLossHealth;
+import io.millrace.broker.monitor.LateTransactions;
 import io.millrace.broker.monitor.LogHealth;
 import io.millrace.broker.monitor.ReplicationHealth;
 import io.millrace.broker.monitor.TierUsage;
@@ -452,8 +453,8 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new DataLossHealth(metadata), new ReplicationHealth(metadata), new Imports(metadata), cleaning, tiering, mirroring,
-                metadataLoss, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new DataLossHealth(metadata), new ReplicationHealth(metadata), LateTransactions.of(metadata), new Imports(metadata), cleaning,
+                tiering, mirroring, metadataLoss, cluster::findings, cluster::stalls, coordinators.health(), security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Each call creates an instance that follows the metadata for the life of the broker. */

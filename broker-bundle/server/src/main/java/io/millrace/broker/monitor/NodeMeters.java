@@ -46,6 +46,7 @@ final class NodeMeters {
         gauge(meters, "server", "KafkaServer", "BrokerState", "3 while the broker is running.", () -> RUNNING);
         meters.counter(AUDIT_LOST, Tags.NONE, Audit::lostCount);
         new DataLossHealth(metadata).register(meters);
+        LateTransactions.of(metadata).register(meters);
         replicas(meters);
         sessions(meters);
     }

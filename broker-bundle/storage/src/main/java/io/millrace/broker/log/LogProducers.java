@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A log's {@link ProducerStates} for those who do not append: asked with {@code appending} held, at the clock's time. */
@@ -15,6 +16,7 @@ final class LogProducers implements PartitionProducers {
     private final ReentrantLock appending;
     private final Clock clock;
     private volatile long expirationMs;
+    private volatile long loadedAt;
 
     LogProducers(ProducerStates states, Segments segments, ReentrantLock appending, Clock clock, long expirationMs) {
         this.states = states;
@@ -22,6 +24,7 @@ final class LogProducers implements PartitionProducers {
         this.appending = appending;
         this.clock = clock;
         this.expirationMs = expirationMs;
+        this.loadedAt = clock.millis();
     }
 
     @Override
@@ -63,6 +66,21 @@ final class LogProducers implements PartitionProducers {
         } finally {
             appending.unlock();
         }
+    }
+
+    @Override
+    public OptionalLong lateTransaction(long idleMs) {
+        appending.lock();
+        try {
+            return states.firstOpenSince(clock.millis() - idleMs, loadedAt);
+        } finally {
+            appending.unlock();
+        }
+    }
+
+    /** The state is about to be read from the log again, which does not say when its batches were appended. */
+    void markReloaded() {
+        loadedAt = clock.millis();
     }
 
     Map<Long, LastRecord> lastRecords() {

@@ -1,6 +1,7 @@
 package io.millrace.broker.log;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /** What a partition's log knows of those who write to it. Thread-safe. */
 public interface PartitionProducers {
@@ -22,6 +23,9 @@ public interface PartitionProducers {
 
     /** Those remembered, for DescribeProducers. */
     List<ActiveProducer> active();
+
+    /** The first offset of the oldest open transaction whose producer has written nothing here for that long, counted at most from when the state was loaded. */
+    OptionalLong lateTransaction(long idleMs);
 
     record ActiveProducer(long producerId, short epoch, int lastSequence, long lastTimestamp, int coordinatorEpoch, long currentTransactionStart) {}
 }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -204,6 +205,12 @@ final class ProducerStates {
                 producer.appendedAt(writtenBy.applyAsLong(producer.last().lastOffset()));
             }
         }
+    }
+
+    /** The first offset of the oldest open transaction whose producer last wrote before that time. @param loadedAt stands in for an unknown time */
+    OptionalLong firstOpenSince(long before, long loadedAt) {
+        return openTransactions.values().stream().map(producers::get).filter(producer -> (producer.isDated() ? producer.lastActive() : loadedAt) < before)
+                .mapToLong(ProducerState::transactionStart).findFirst();
     }
 
     /** Forgets producers that wrote nothing since {@code before}, unless their transaction is open. */

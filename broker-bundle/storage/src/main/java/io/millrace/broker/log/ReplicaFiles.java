@@ -75,6 +75,7 @@ final class ReplicaFiles implements ReplicaStorage {
     void lowerHighWatermark(long offset) {
         checkpointed = Math.min(checkpointed, offset);
         producersRestoredAt = Math.min(offset, log.endOffset());
+        log.producers().markReloaded();
         try {
             if (log.dir().highWatermarks().stored(log.topicPartition()) > offset) {
                 log.dir().highWatermarks().lower();
