@@ -158,6 +158,7 @@ final class LogRecovery {
         FileChannelRecordBatch unconfirmed = null;
         boolean behindGap = false;
         long expected = from == 0 ? segment.baseOffset() : -1;
+        boolean mayLackAborts = from == 0 && known.left() == Left.CRASHED && !LostIndexes.hasTransactionIndex(folder, segment.baseOffset());
         try {
             for (FileChannelRecordBatch batch : segment.batchesFrom(from)) {
                 if (OldFormat.isOf(batch)) {
@@ -178,6 +179,9 @@ final class LogRecovery {
                         FailedWriteback.repair(segment.logFile(), checkedFrom);
                     }
                     batch.ensureValid();
+                } else if (mayLackAborts && StoredMarkers.isAbort(batch)) {
+                    LostIndexes.requestRebuild(folder, segment.baseOffset());
+                    mayLackAborts = false;
                 }
                 if (unconfirmed != null) {
                     segment.observe(unconfirmed, indexIntervalBytes);

@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -109,8 +111,9 @@ record PartitionFolder(Path path) {
      *
      * @param logs      base offsets of the segments, in order
      * @param snapshots offsets of the producer snapshots, in order
+     * @param indexed   base offsets of the offset indexes
      */
-    record Content(List<Long> logs, List<Long> snapshots) {}
+    record Content(List<Long> logs, List<Long> snapshots, Set<Long> indexed) {}
 
     /** Offsets of the producer snapshots. Touches nothing, so that it may be asked while the log is in use. */
     List<Long> snapshots() throws IOException {
@@ -128,7 +131,7 @@ record PartitionFolder(Path path) {
      * the cleaner at work look the same.
      */
     Content content() throws IOException {
-        Content content = new Content(new ArrayList<>(), new ArrayList<>());
+        Content content = new Content(new ArrayList<>(), new ArrayList<>(), new HashSet<>());
         List<Path> leftovers = new ArrayList<>();
         List<Path> indexes = new ArrayList<>();
         boolean swapping = false;
@@ -143,6 +146,9 @@ record PartitionFolder(Path path) {
                     leftovers.add(file);
                 } else if (INDEXES.stream().anyMatch(name::endsWith)) {
                     indexes.add(file);
+                    if (name.endsWith(".index")) {
+                        add(content.indexed, name, ".index");
+                    }
                 } else {
                     swapping |= SegmentSwap.isUnfinished(name);
                 }
@@ -178,7 +184,7 @@ record PartitionFolder(Path path) {
     }
 
     /** Files of other names are not ours. */
-    private static void add(List<Long> offsets, String name, String suffix) {
+    private static void add(Collection<Long> offsets, String name, String suffix) {
         String digits = name.substring(0, name.length() - suffix.length());
         if (digits.length() == DIGITS && digits.chars().allMatch(digit -> digit >= '0' && digit <= '9')) {
             try {

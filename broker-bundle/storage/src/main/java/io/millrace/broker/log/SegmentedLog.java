@@ -100,6 +100,7 @@ final class SegmentedLog implements PartitionLog {
         LostRecords lost = new LostRecords(folder.path(), dir().journaled(topicId, partition.partition()));
         manifest.verify(content.logs());
         OverflowedSegments.repair(folder, content.logs(), manifest);
+        LostIndexes.check(folder, content, known);
         new LogRecovery(folder, limits.indexIntervalBytes(), openSegments, lost).open(segments, content.logs(), known);
         tail.begin(known.startOffset());
         long found = offsets.end();

@@ -61,6 +61,38 @@ class MissingLogFilesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void abortedTransactionsAreFoundAgainIfAllIndexFilesAreDeleted(boolean sealed, boolean crashed) throws Exception {
+        if (sealed) {
+            try (CompactedStore node = open()) {
+                node.write(node.table(), 100, number -> "key-" + number);
+            }
+        }
+        for (String suffix : List.of(".index", ".timeindex", ".txnindex", TransactionIndexCount.SUFFIX, ".snapshot")) {
+            delete(suffix);
+        }
+        if (crashed) {
+            Files.delete(directory.resolve(".kafka_cleanshutdown"));
+        }
+        try (CompactedStore node = open()) {
+            // Rebuilds the offset index, whose absence is the evidence.
+            node.table().read(0, 1000, node.table().endOffset(), true);
+        }
+        try (CompactedStore node = open()) {
+            assertThat(aborted(node.table())).containsExactly(2L, 4L);
+        }
+    }
+
+    @Test
+    void anOrdinaryRestartRequestsNoRebuild() throws Exception {
+        try (CompactedStore node = open()) {
+            node.write(node.table(), 100, number -> "key-" + number);
+        }
+        open().close();
+        assertThat(files(TransactionIndexCount.SUFFIX)).hasSize(1);
+    }
+
     @Test
     void compactionWithoutTheIndexKeepsTheCommittedValue() throws Exception {
         delete(".txnindex");
